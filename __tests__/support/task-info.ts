@@ -1,4 +1,4 @@
-/** What the launcher derives from the properties of a task. */
+/** The definition that the launcher derives from a task's properties. */
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { taskInfo as derived } from "../../lib/contracts/task-info";
 import { type TaskSpec, versionOf } from "../../lib/contracts/task-spec";

@@ -41,7 +41,7 @@ export function capabilityNumbers({ bounding_capabilities: set }: LaunchInfo): n
   );
 }
 
-/** What the limits on resources need from the agent's kernel. */
+/** The facts about the agent's kernel on which resource limits depend. */
 export interface Kernel {
   mostOpenFiles(): number;
   /** Why it would refuse a hard limit, and the greatest that it takes. */

@@ -1,4 +1,4 @@
-/** What a deploy sends of a service or a job. */
+/** The content that a deploy uploads for a service or a job. */
 import { createHash } from "crypto";
 import type { Installation, Owner, Secrets, Upload } from "../../lib/contracts/requests/deploys";
 import type { Handler } from "../api/handler";

@@ -15,7 +15,7 @@ import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 import { parseRuns, type Run } from "./runs";
 
-/** What the launcher needs to decide when a job runs. It has no secret. */
+/** The settings by which the launcher decides when a job runs. It has no secret. */
 export interface JobRecord extends JobSettings {
   readonly hash: string;
   /** The time of the deploy that changed it last, in seconds since 1970. */

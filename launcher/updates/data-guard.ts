@@ -6,7 +6,7 @@ import type { Host } from "../system/ports";
 import { readUpdate } from "./records";
 
 /**
- * What the agent must do before a task starts. A version that the user deploys is never checked.
+ * The agent's action on the data before a task starts. A version that the user deploys is never checked.
  *
  * @param definition as it is installed, without a pin
  */

@@ -1,4 +1,4 @@
-/** What follows the failure of an update. The master that has seen it gives a verdict, and the others follow that. */
+/** Handles a failed update. The master that has seen it gives a verdict, and the others follow that. */
 import type { Aftermath, FailureReport, Verdict } from "../../lib/contracts/requests/deploys";
 import { changing, type Context } from "../commands/command";
 import { noteFailure } from "../commands/images/note-failure";

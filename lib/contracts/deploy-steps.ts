@@ -53,7 +53,7 @@ export interface OnMasters {
   readonly root: string;
 }
 
-/** What a service and a job have in common. */
+/** The inputs that services and jobs share. */
 export interface TaskInstallation extends OnMasters {
   readonly name: string;
   readonly owner: Owner;
@@ -75,7 +75,7 @@ export interface JobInstallation extends TaskInstallation {
   readonly generation: string;
 }
 
-/** What a step that may fail an update needs. */
+/** The inputs of a step that can fail an update. */
 export interface Update {
   readonly application?: ApplicationStep;
   /** The uploads that the task mounts. A failure undoes them, and the next deploy repeats them. */

@@ -50,7 +50,7 @@ export interface InstalledTask {
   readonly isOfWholeUpdate?: boolean;
 }
 
-/** What the destroy of a resource removes from machines. */
+/** The things that destroying a resource removes from machines. */
 export type Removal =
   | { readonly kind: "launcher" }
   | { readonly kind: "tasks"; readonly stack: string; readonly elsewhere: readonly TaskElsewhere[] }

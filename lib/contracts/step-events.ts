@@ -1,4 +1,4 @@
-/** What a provisioner's step reports. Terraform passes on only lines of text, so each event is one. */
+/** The events that a provisioner's step reports. Terraform passes on only lines of text, so each event is one. */
 
 /** The command `cdktf-mesos` sets this variable to get events as JSON. Without it, a step prints only their texts. */
 export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
@@ -6,7 +6,7 @@ export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
 /** Every text that a step passes on is inside an event, so no task's output can begin a line with this. */
 const MARK = "cdktf-mesos-event:";
 
-/** What a step tells our command of its progress. */
+/** A step's progress report for our command. */
 export interface StepEvent {
   /** Lines for people. Programs must not read them. */
   readonly text?: string;
@@ -14,7 +14,7 @@ export interface StepEvent {
   readonly isRoutine?: boolean;
   /** Whether the text is about a lost connection. */
   readonly isOfConnection?: boolean;
-  /** What the step does now, like `pulling the image`. */
+  /** The step's current activity, like `pulling the image`. */
   readonly step?: string;
   /** The last word once all is done, if it is not the planned one. */
   readonly result?: string;
@@ -25,7 +25,7 @@ export interface StepEvent {
   /** A host name that has no certificate yet. */
   readonly uncertified?: { readonly host: string; readonly reason: string };
   readonly failure?: StepFailure;
-  /** What runs after the failure, for the summary at the end. */
+  /** Describes the state after the failure, for the final summary. */
   readonly aftermath?: string;
   /** Whether the service that has failed returns to its previous version. */
   readonly rollsBack?: boolean;

@@ -116,7 +116,7 @@ export interface ServedPorts {
   readonly udp: readonly number[];
 }
 
-/** What a health check asks. */
+/** The kind and the target of a health check. */
 export type CheckQuestion =
   | { readonly kind: "http"; readonly port: number; readonly path: string }
   | { readonly kind: "tcp"; readonly port: number }

@@ -323,7 +323,7 @@ export class StackRunner {
 
   private start(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
     const { folder, variantFolder } = this;
-    // What `init` writes must outlast the copy.
+    // The files that `init` writes must outlast the copy.
     const chdir = variantFolder === undefined || args[0] === "init" ? [] : [`-chdir=${variantFolder}`];
     return runTerraform([...chdir, ...args], { environment: this.options.environment, ...options, folder });
   }

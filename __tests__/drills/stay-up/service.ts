@@ -40,7 +40,7 @@ export function hashOf(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }
 
-/** What a deploy uploads of it. */
+/** The spec that a deploy uploads. */
 export function specOf(declared: Service): TaskSpec {
   const { name, version, replicas, cpus, stopFirst, checked, onPort, fault } = declared;
   const timing = { intervalSec: 10, timeoutSec: 20, graceSec: 10, consecutiveFailures: 2 };

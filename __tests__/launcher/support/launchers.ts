@@ -5,7 +5,7 @@ import { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers"
 export interface StepRun {
   readonly hasSucceeded: boolean;
   readonly events: readonly StepEvent[];
-  /** What plain `cdktf deploy` shows. */
+  /** The output that plain `cdktf deploy` shows. */
   readonly text: string;
 }
 

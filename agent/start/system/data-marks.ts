@@ -36,7 +36,7 @@ export function markData(one: Guarded, guard: DataGuard): void {
   run(["sync", one.volume]);
 }
 
-/** What has changed since the mark; undefined for nothing, or without a mark. */
+/** Describes a change since the mark. Undefined if the data is unchanged, or has no mark. */
 export function changeOf(one: Guarded, guard: DataGuard): string | undefined {
   const place = open(one);
   const mark = markOf(one, guard);

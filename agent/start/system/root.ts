@@ -75,7 +75,7 @@ export class Root implements Files {
     return `/${found.join("/")}`;
   }
 
-  /** What is at a path now; undefined for nothing. */
+  /** The current status of a path; undefined if it does not exist. */
   public stat(path: string): fs.Stats | undefined {
     return attempt(() => fs.lstatSync(this.folder + this.resolve(path)));
   }

@@ -4,7 +4,7 @@ import type { TaskSpec } from "../task-spec";
 import type { None } from "./messages";
 import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
 
-/** What the steps of a deploy ask of each master. */
+/** The requests that a deploy's steps send to each master. */
 export interface DeployRequests {
   /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
   "check-agents": { params: None; result: { readonly refusal?: string } };
@@ -106,7 +106,7 @@ export interface Successor {
   readonly stack: string;
 }
 
-/** What has become of a task that a stack has given up. */
+/** The outcome for a task that a stack has released. */
 export interface Release {
   /** Whether it serves until `end-outgoing`. */
   readonly isOutgoing?: boolean;
@@ -123,7 +123,7 @@ export interface ApplicationDeploy {
   readonly versions: Readonly<Record<string, string>>;
 }
 
-/** What a step must know before it installs anything. */
+/** The facts that a step needs before it installs anything. */
 export interface Beginning {
   /** The services of the application for whose health no step has waited yet. */
   readonly pending: readonly PendingService[];
@@ -144,7 +144,7 @@ export interface PendingService extends ServiceWait {
 /** The values of secrets in base64, by their names. */
 export type Secrets = Readonly<Record<string, string>>;
 
-/** What a deploy sends of a service or a job. */
+/** The content that a deploy uploads for a service or a job. */
 export interface Upload {
   readonly spec: TaskSpec;
   readonly secrets?: Secrets;
@@ -161,7 +161,7 @@ export interface Installation {
   readonly hasHeldSecrets?: boolean;
 }
 
-/** What the installation of a service shares with that of a job. */
+/** The parameters for installing either a service or a job. */
 export interface DeployOptions {
   /** The stack that is being deployed. */
   readonly owner?: Owner;
@@ -183,7 +183,7 @@ export interface ServiceOptions extends DeployOptions {
   readonly application?: string;
 }
 
-/** What only the installation of a job has. */
+/** The further parameters for installing a job. */
 export interface JobOptions extends DeployOptions {
   /** The time on the computer that deploys, in seconds since 1970. */
   readonly clock?: number;
@@ -205,7 +205,7 @@ export interface Version {
   readonly archive?: string;
 }
 
-/** What a launcher has decided about an update that has failed. */
+/** A launcher's decision about a failed update. */
 export type Verdict = {
   readonly generation: number;
   /** The other services of its application that this has changed or spared. */
@@ -233,7 +233,7 @@ export interface FailureReport {
   readonly verdict?: Verdict;
 }
 
-/** What a master has done about a failure. */
+/** The actions that a master has taken after a failure. */
 export interface Aftermath {
   /** Whether this master starts the previous version. It does not if the service was stopped, removed or deployed again meanwhile. */
   readonly startsPrevious: boolean;

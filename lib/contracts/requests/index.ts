@@ -19,9 +19,9 @@ export type Requests = AgentRequests &
 
 /** The name of a request. */
 export type RequestName = keyof Requests;
-/** What the client sends. */
+/** The parameters of a request. */
 export type ParamsOf<Name extends RequestName> = Requests[Name]["params"];
-/** What the launcher answers at the end. */
+/** The result of a request. */
 export type ResultOf<Name extends RequestName> = Requests[Name]["result"];
-/** What the launcher sends meanwhile. */
+/** The events that the launcher sends while a request runs. */
 export type EventOf<Name extends RequestName> = Requests[Name] extends { event: infer Event } ? Event : never;

@@ -18,7 +18,7 @@ export interface LogRequests {
     params: { services: readonly string[]; lines: number };
     result: { replica: string; lines: string[] }[];
   };
-  /** What this master has recorded, of all or of one service or job. */
+  /** The events that this master has recorded, for all tasks or for one service or job. */
   events: {
     params: { service?: string; follow?: boolean };
     event: readonly ClusterEvent[];

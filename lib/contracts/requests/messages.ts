@@ -24,7 +24,7 @@ export interface CancelMessage {
   readonly cancel: true;
 }
 
-/** What a line of the log is about, if a client need not show it as it is. */
+/** The topic of a log line that a client may hide or reword. */
 export type LogTopic = "routine" | "leaving-routes";
 
 /** A line from the launcher. `id` is that of its request. */

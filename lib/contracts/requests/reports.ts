@@ -31,7 +31,7 @@ export interface ReportRequests {
   faults: { params: None; result: MasterFaults };
 }
 
-/** What a master knows of images from folders. Generations are times in UTC, like `20261226120000`. */
+/** A master's records of images from folders. Generations are times in UTC, like `20261226120000`. */
 export interface KnownImages {
   /** The versions that have served. */
   readonly earlier: readonly { readonly image: string; readonly generation: string }[];
@@ -65,7 +65,7 @@ export interface BackupVariable {
   readonly secret?: { readonly value: { readonly data: string } };
 }
 
-/** What a launcher knows to be wrong with its master and the agents. */
+/** The faults that a launcher knows of, on its master and on the agents. */
 export interface MasterFaults {
   /** The paths of this master's damaged files. */
   readonly damaged: readonly string[];

@@ -118,7 +118,7 @@ export interface JobRun {
   readonly message: string | null;
 }
 
-/** What a task uses, as its agent measures it. The fields have the same names in `status --usage --json`. */
+/** A task's resource usage, as its agent measures it. The fields have the same names in `status --usage --json`. */
 export interface TaskUsage {
   readonly task?: string;
   readonly framework: string;

@@ -85,7 +85,7 @@ export interface ReplicaReport {
   readonly brief: readonly string[];
 }
 
-/** What happens during the run of a job. */
+/** An event in the run of a job. */
 export type RunEvent =
   /** A try has another state of Mesos, like `TASK_RUNNING`. */
   | {

@@ -9,7 +9,7 @@ export type Ask = <Name extends RequestName>(
   listeners?: Listeners<Name>,
 ) => Promise<ResultOf<Name>>;
 
-/** What one master has answered. */
+/** The answer of one master. */
 export type Answer<Result> =
   | { readonly host: string; readonly result: Result; readonly error?: undefined }
   | { readonly host: string; readonly result?: undefined; readonly error: LauncherError };

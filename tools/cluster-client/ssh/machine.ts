@@ -22,7 +22,7 @@ const TURNED_AWAY_TRIES = 5;
 /** How long a machine may refuse connections, in minutes. */
 const REFUSED_MINUTES = 4;
 
-/** What the machines of a step have in common. */
+/** The settings that all machines of a step share. */
 export interface MachineContext {
   readonly agents: ReadonlyMap<string, KeyAgent>;
   /** A folder that only this process uses. */

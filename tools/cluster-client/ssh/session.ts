@@ -30,7 +30,7 @@ export interface Session {
   readonly stderr: string;
   /** The messages of ssh itself. */
   readonly log: string;
-  /** What the login shell printed before the command; absent if that has not begun. */
+  /** The login shell's output before the command; absent if the command has not started. */
   readonly greeting?: string;
 }
 

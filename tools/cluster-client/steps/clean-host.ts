@@ -9,7 +9,7 @@ import { recordFile } from "../ssh/records";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
 import { connectOne } from "./connect";
 
-/** What deploys have left in the user's home. */
+/** The files that deploys have left in the user's home. */
 const LEFT =
   ".cdktf-mesos-*.sh .cdktf-mesos/host .cdktf-mesos/host.* .cdktf-mesos/join.env .cdktf-mesos/firewall.nft";
 

@@ -19,7 +19,7 @@ export function generationTrigger(): Record<string, string> {
   return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
 }
 
-/** What a launcher needs to install a service or a job. */
+/** The spec, secrets and files with which a launcher installs a service or a job. */
 export interface Uploads {
   readonly spec: TaskSpec;
   readonly secrets?: Record<string, TaskSecret>;

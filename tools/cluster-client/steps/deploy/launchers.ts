@@ -10,7 +10,7 @@ const [TRIES, PAUSE_SEC] = [20, 10];
 /** Some firewalls refuse all connections until there is such a pause. */
 const LONG_PAUSE_SEC = 31;
 
-/** What a step needs of the computer on which it runs. */
+/** The access that a step needs to the computer where it runs. */
 export interface Surroundings {
   readonly report: (event: StepEvent) => void;
   /** The time in seconds since 1970. */
