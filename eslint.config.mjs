@@ -52,26 +52,20 @@ const LAYERS = {
   "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts"],
   "lib/compose": ["reading", "planning", "live-rules", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
-  tools: [
-    "system",
-    "terminal",
-    "ssh-keys",
-    "stacks",
-    "terraform",
+  client: ["system", "terminal", "ssh-keys", "stacks", "terraform", "cluster"],
+  cli: [
     "inspect",
     "machine-image",
-    "cluster-client",
     "deploy",
-    "simulation",
     "sock-shop",
     "guide",
     "command-line",
     "new-project",
     "commands",
   ],
-  "tools/simulation": ["images", "mesos", "aws", "terraform", "project", "rehearsal", "lab"],
-  "tools/simulation/aws": ["provider", "moto", "account"],
-  "tools/inspect": ["plan-guard", "clusters", "reach", "draw"],
+  simulation: ["images", "mesos", "aws", "terraform", "project", "rehearsal", "lab"],
+  "simulation/aws": ["provider", "moto", "account"],
+  "cli/inspect": ["plan-guard", "clusters", "reach", "draw"],
   development: [
     "results",
     "macos",
@@ -87,10 +81,16 @@ const LAYERS = {
 };
 
 /** Folders that use all of these layers, so no layer may import them. */
-const USERS = { lib: ["tools", "development"], tools: ["development"], development: [] };
+const USERS = {
+  lib: ["client", "simulation", "cli", "development"],
+  client: ["simulation", "cli/(?!migration/)[a-z-]+", "development"],
+  simulation: ["cli", "development"],
+  cli: ["development"],
+  development: [],
+};
 
 /** Pattern of a path into those folders, whether for `import`, `require` or reading a file. A selector cannot contain a slash. */
-const TOOLS_PATH = String.raw`/(^|\.\.\x2f)(cdktf-mesos-)?(tools|development)(\x2f|$)/`;
+const TOOLS_PATH = String.raw`/(^|\.\.\x2f)(cdktf-mesos-)?(tools|cli|client|simulation|development)(\x2f|$)/`;
 
 /** For each folder, a rule that refuses imports from the folders after it. */
 const layers = (root) =>
@@ -123,7 +123,7 @@ const layers = (root) =>
   });
 
 /** The launcher runs in simulated time in tests, so only `system`, and the files that wire that in, may reach the real machine. */
-const throughHost = "use the Host that is passed in; only launcher/system reaches the machine";
+const throughHost = "use the Host that is passed in; only machines/launcher/system reaches the machine";
 
 /** The lowest folders of the launcher, and the folders from which each may import more than types. */
 const LAUNCHER_BASE = { model: ["model"], system: ["model", "system"] };
@@ -134,7 +134,7 @@ const launcherImports = (...patterns) => ({
     {
       patterns: [
         {
-          regex: "^(?:\\.\\./)+(?:lib/(?!contracts/)|tools/|development/)",
+          regex: "^(?:\\.\\./)+(?:lib/(?!contracts/)|client/|cli/|simulation/|development/)",
           message: "the launcher shares only lib/contracts with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },
@@ -151,12 +151,17 @@ const machineImports = [
 
 const launcher = [
   {
-    files: ["{launcher,agent}/**/*.ts"],
+    files: ["machines/**/*.ts"],
     rules: launcherImports(),
   },
   {
-    files: ["{launcher,agent}/**/*.ts"],
-    ignores: ["**/system/**", "**/main.ts", "agent/*/index.ts", "launcher/commands/*/index.ts"],
+    files: ["machines/**/*.ts"],
+    ignores: [
+      "**/system/**",
+      "**/main.ts",
+      "machines/agent/*/index.ts",
+      "machines/launcher/commands/*/index.ts",
+    ],
     rules: {
       ...launcherImports(...machineImports),
       "no-restricted-globals": [
@@ -177,7 +182,7 @@ const launcher = [
     },
   },
   ...Object.entries(LAUNCHER_BASE).map(([folder, allowed]) => ({
-    files: [`launcher/${folder}/*.ts`],
+    files: [`machines/launcher/${folder}/*.ts`],
     rules: launcherImports(...(folder === "system" ? [] : machineImports), {
       regex: `^\\.\\./(?!\\.\\./|(?:${allowed.join("|")})/)`,
       allowTypeImports: true,
@@ -208,7 +213,7 @@ export default tseslint.config(
   ...Object.keys(LAYERS).flatMap(layers),
   ...launcher,
   {
-    files: ["{lib,launcher,agent,tools,development,__tests__/drills}/**/*.{ts,js,mjs}"],
+    files: ["{lib,machines,client,cli,simulation,development,__tests__/drills}/**/*.{ts,js,mjs}"],
     rules: { "local/no-import-cycle": "error" },
   },
   {
@@ -218,7 +223,7 @@ export default tseslint.config(
         "error",
         {
           selector: `Literal[value=${TOOLS_PATH}], TemplateElement[value.raw=${TOOLS_PATH}]`,
-          message: "the library is published without tools and development, so it must not name their files",
+          message: "the library is also published alone, so it must not name files of the commands",
         },
       ],
     },
@@ -248,12 +253,12 @@ export default tseslint.config(
     }),
   })),
   {
-    files: ["tools/**/*.ts"],
+    files: ["{cli,client,simulation}/**/*.ts"],
     rules: {
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(?!\.\.\x2flauncher|\.\.\x2f\.\.\x2flauncher\x2f(entry-point|masters|session)$)(\.\.\x2f)+(launcher|agent|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(machines\x2f(launcher|agent)|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
           message:
             "put shared values into lib/contracts: the library loads cdktf, and launcher and agent are published only as bundles",
         },
@@ -265,7 +270,7 @@ export default tseslint.config(
     rules: { "max-lines-per-function": "off" },
   },
   {
-    files: ["*.js", "launcher/*.js", "tools/**/*.js", "development/**/*.js", "__tests__/**/*.js"],
+    files: ["*.js", "{machines,tools,cli,client,simulation,development,__tests__}/**/*.js"],
     languageOptions: { sourceType: "commonjs" },
     rules: { "@typescript-eslint/no-require-imports": "off" },
   },

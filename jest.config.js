@@ -1,7 +1,7 @@
 const { availableParallelism } = require("node:os");
 
 const DRILLS = "<rootDir>/__tests__/drills";
-const STAND_INS = "<rootDir>/__tests__/tools/simulation/lab/programs";
+const STAND_INS = "<rootDir>/__tests__/simulation/lab/programs";
 
 const COMMON = {
   roots: ["<rootDir>/__tests__"],
@@ -29,7 +29,7 @@ module.exports = {
       ...WITHOUT_CLUSTER,
       displayName: "test",
       // for --watch and --coverage
-      roots: ["__tests__", "agent", "development", "launcher", "lib", "tools"],
+      roots: ["__tests__", "cli", "client", "development", "lib", "machines", "simulation"],
       testMatch: ["<rootDir>/__tests__/**/*.test.ts"],
     },
     { ...WITHOUT_CLUSTER, displayName: "program", testMatch: ["**/*.program.ts", "**/*.search.ts"] },

@@ -6,9 +6,9 @@ import { rootfsFiles } from "../lib/machine/rootfs";
 import { scriptDirectory } from "../lib/machine/script-directory";
 import { listSource } from "../lib/mesos/workloads/task-properties/file-source";
 import { isStray, STRAY_NAMES } from "../lib/contracts/stray-files";
-import { hashSources } from "../tools/new-project/package-cache";
-import { variableFiles } from "../tools/stacks/variable-files";
-import { temporaryDirectory } from "./tools/simulation/rehearsal/support";
+import { hashSources } from "../cli/new-project/package-cache";
+import { variableFiles } from "../client/stacks/variable-files";
+import { temporaryDirectory } from "./simulation/rehearsal/support";
 
 const FILES = ["Dockerfile", "a.auto.tfvars", "bin/run"];
 const STRAYS = [

@@ -1,4 +1,4 @@
-import { type Agent, requestFile } from "../../agent/registry/request-file";
+import { type Agent, requestFile } from "../../machines/agent/registry/request-file";
 
 const FILE = "https://a.example/v2/app/blobs/1";
 const BEARER =

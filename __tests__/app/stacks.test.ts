@@ -12,7 +12,7 @@ import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
 import { SockShopStack, StateLocation } from "../../lib/app/index";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 import { appStacks } from "../support/app";
 import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";

@@ -2,7 +2,7 @@
 import { Random } from "../launcher/simulation/world/random";
 import { seedsOr } from "../support/seeds";
 import { describeTerraform } from "../support/terraform";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { KNOWN_CASES, randomStep, type Step } from "./steps";
 import { Terminal } from "./terminal";
 import { User } from "./user";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { writeHostsProject } from "../tools/simulation/kept-project";
+import { writeHostsProject } from "../simulation/kept-project";
 
 /** Everything that the user edits. */
 export interface Sources {

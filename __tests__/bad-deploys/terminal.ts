@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { checkOutRelease } from "../../development/package/extract-commit";
-import { type CommandRun, outputOf } from "../../tools/simulation/project/command-run";
+import { type CommandRun, outputOf } from "../../simulation/project/command-run";
 import { boxImage } from "../cycle/containers/box-image";
-import { KeptProject } from "../tools/simulation/kept-project";
+import { KeptProject } from "../simulation/kept-project";
 import { createProject } from "./sources";
 
 /** The second shell of a rehearsal of the shop. */

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { within } from "../../tools/simulation/lab/within";
-import type { CommandRun } from "../../tools/simulation/project/command-run";
+import { within } from "../../simulation/lab/within";
+import type { CommandRun } from "../../simulation/project/command-run";
 import { EARLY_MISTAKES, FIRST, type Mistake, PASSWORD, type Sources, writeSources } from "./sources";
 import type { Terminal } from "./terminal";
 import { type Site, Visitor } from "./visitor";

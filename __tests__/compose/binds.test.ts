@@ -5,7 +5,7 @@ import { ComposeMount, type ComposeServiceOptions } from "../../lib";
 import { withheldPaths } from "../../lib/compose/planning/bind-sources";
 import { commonSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
 import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
-import { composeProgram } from "../../tools/new-project/compose-program";
+import { composeProgram } from "../../cli/new-project/compose-program";
 import { inputsIn } from "../support/step-inputs";
 import { declare, inspect, web } from "./application";
 import { type Files, writeProject } from "./projects";

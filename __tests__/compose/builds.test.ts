@@ -1,4 +1,4 @@
-import { withNeeds, dependenciesOf } from "../../tools/deploy/part/dependencies";
+import { withNeeds, dependenciesOf } from "../../cli/deploy/part/dependencies";
 import { declare, inspect } from "./application";
 import type { Files } from "./projects";
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type DifferenceId, DIFFERENCES } from "../../lib/compose/differences";
-import { reportLines } from "../../tools/commands/compose/report";
+import { reportLines } from "../../cli/commands/compose/report";
 import { inspect, web } from "./application";
 
 const PAGE = join(__dirname, "../../docs/reference/compose-differences.md");

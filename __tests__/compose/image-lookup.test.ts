@@ -5,7 +5,7 @@ import { ImageCatalog, RECORD_FILE } from "../../lib/mesos/workloads/images/look
 import { fullName, parseImageName } from "../../lib/contracts/image-name";
 import { askRegistry } from "../../lib/mesos/workloads/images/lookup/registry";
 import type { Answer, Request } from "../../lib/mesos/workloads/images/lookup/requests";
-import { givenImagesContext } from "../../tools/simulation/mesos/registry/image-configs";
+import { givenImagesContext } from "../../simulation/mesos/registry/image-configs";
 import { writeProject } from "./projects";
 
 const DIGEST = `sha256:${"a".repeat(64)}`;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdktf";
-import { withOwnImageVolumes } from "../../launcher/services/image-volumes";
+import { withOwnImageVolumes } from "../../machines/launcher/services/image-volumes";
 import { ComposeApplication, ComposeMount, type ComposeServiceOptions, UpdateStrategy } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../lib";
-import { dataRecords, lostData, refuseLostData } from "../../tools/deploy/kept-data";
-import type { Declaration } from "../../tools/deploy/summary/declarations";
-import { readStack } from "../../tools/stacks/stack-files";
-import type { PlannedStack } from "../../tools/terraform/stack-runner";
+import { dataRecords, lostData, refuseLostData } from "../../cli/deploy/kept-data";
+import type { Declaration } from "../../cli/deploy/summary/declarations";
+import { readStack } from "../../client/stacks/stack-files";
+import type { PlannedStack } from "../../client/terraform/stack-runner";
 import {
   describeTerraform,
   type StackFolder,

@@ -5,9 +5,9 @@ import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data
 import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import type { ReplicaStatus } from "../../tools/cluster-client/replicas";
-import { volumeView } from "../../tools/commands/cp/places";
-import type { Declaration } from "../../tools/deploy/summary/declarations";
+import type { ReplicaStatus } from "../../client/cluster/replicas";
+import { volumeView } from "../../cli/commands/cp/places";
+import type { Declaration } from "../../cli/deploy/summary/declarations";
 import { declare, web } from "./application";
 import { type Files, writeProject } from "./projects";
 

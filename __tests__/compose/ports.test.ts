@@ -11,7 +11,7 @@ import { applicationPlan } from "../../lib/compose/application-plan";
 import { portList, portSummary } from "../../lib/compose/ports/summary";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { forwardings } from "../../lib/mesos/workloads/task-properties/published-port";
-import { servingClusters } from "../../tools/deploy/progress/urls";
+import { servingClusters } from "../../cli/deploy/progress/urls";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources } from "../support/template";
 import { type Files, writeProject } from "./projects";

@@ -1,6 +1,6 @@
 /** The `VOLUME` of a `MesosTask`'s image. It is beside the tests of Compose services, which have the same rules and the same registry. */
 import { Testing } from "cdktf";
-import { oneOffDefinition } from "../../launcher/commands/one-off/definition";
+import { oneOffDefinition } from "../../machines/launcher/commands/one-off/definition";
 import {
   HostCluster,
   type IMesosCluster,

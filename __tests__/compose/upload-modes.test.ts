@@ -1,6 +1,6 @@
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
-import { accessOfNew } from "../../agent/uploads/modes";
+import { accessOfNew } from "../../machines/agent/uploads/modes";
 import { type IVolume } from "../../lib";
 import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
 import { declare, web } from "./application";

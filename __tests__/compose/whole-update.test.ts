@@ -1,8 +1,8 @@
 import { Testing } from "cdktf";
 import { type ComposeApplicationProps, MesosTask } from "../../lib";
-import { stackPart } from "../../tools/deploy/part/stack-part";
-import { tasksOf } from "../../tools/deploy/summary/tasks";
-import type { Template } from "../../tools/stacks/template";
+import { stackPart } from "../../cli/deploy/part/stack-part";
+import { tasksOf } from "../../cli/deploy/summary/tasks";
+import type { Template } from "../../client/stacks/template";
 import { testCluster, testStack } from "../support/stacks";
 import { inputsIn } from "../support/step-inputs";
 import { declare } from "./application";

@@ -1,16 +1,16 @@
 import type { ResourceMetadata } from "../../lib/contracts/resource-metadata";
-import { stackPart } from "../../tools/deploy/part/stack-part";
-import type { Change } from "../../tools/deploy/summary/changes";
-import { tasksOf } from "../../tools/deploy/summary/tasks";
-import { resourcesOf } from "../../tools/deploy/unfinished-moves";
-import { metadataOf } from "../../tools/stacks/resource-metadata";
+import { stackPart } from "../../cli/deploy/part/stack-part";
+import type { Change } from "../../cli/deploy/summary/changes";
+import { tasksOf } from "../../cli/deploy/summary/tasks";
+import { resourcesOf } from "../../cli/deploy/unfinished-moves";
+import { metadataOf } from "../../client/stacks/resource-metadata";
 import {
   allResourcesOf,
   stepInput,
   provisionersIn,
   type Template,
   allStepsOf,
-} from "../../tools/stacks/template";
+} from "../../client/stacks/template";
 import { declare } from "../compose/application";
 
 const YAML = `services:

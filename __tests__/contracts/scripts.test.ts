@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { SEAL } from "../../lib/contracts/backup-format";
-import { TABLE_NAME } from "../../agent/addresses/rules";
-import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
+import { TABLE_NAME } from "../../machines/agent/addresses/rules";
+import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
 import { FORMAT } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
 import { TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
-import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../tools/simulation/rehearsal/router/holds";
+import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../simulation/rehearsal/router/holds";
 
 const ROUTER = "lib/mesos/access/routes/node/lib";
 const AGENT = "lib/machine/rootfs/agent/opt/cdktf-mesos";
@@ -29,7 +29,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
     [`${ROUTER}/../bin/set-up-router`, `ROUTER_FORMAT=${FORMAT}\n`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
-    ["tools/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
+    ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],

@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { OWN_KEYS } from "../../tools/simulation/terraform/prepare-connections";
+import { OWN_KEYS } from "../../simulation/terraform/prepare-connections";
 import { describeTerraform } from "../support/terraform";
-import { KeptProject } from "../tools/simulation/kept-project";
-import { linkModules } from "../tools/simulation/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { KeptProject } from "../simulation/kept-project";
+import { linkModules } from "../simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { describeClones } from "./describe-clones";
 
 const PROGRAM = `
@@ -35,7 +35,7 @@ describeTerraform("a project that names only a public key", () => {
 
   beforeAll(async () => {
     agent = spawn("ssh-agent", ["-D", "-a", socket]);
-    cpSync(join(__dirname, "../../tools/new-project/template/common"), directory, { recursive: true });
+    cpSync(join(__dirname, "../../cli/new-project/template/common"), directory, { recursive: true });
     writeFileSync(join(directory, "main.ts"), PROGRAM);
     linkModules(join(directory, "node_modules"));
     kept = await KeptProject.start("rehearse", directory);

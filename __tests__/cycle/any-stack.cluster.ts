@@ -3,10 +3,10 @@ import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } fro
 import { join } from "node:path";
 
 import { programs } from "../../development/package/documented";
-import { type NamespaceMode, namespaceMode } from "../../tools/simulation/aws/account/namespace";
+import { type NamespaceMode, namespaceMode } from "../../simulation/aws/account/namespace";
 import { describeTerraform } from "../support/terraform";
-import { linkModules } from "../tools/simulation/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { linkModules } from "../simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
 const COMMAND = join(REPOSITORY, "tools/bin/cdktf-mesos-tools.js");

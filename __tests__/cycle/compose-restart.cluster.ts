@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { describeTerraform } from "../support/terraform";
-import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { KeptProject, writeHostsProject } from "../simulation/kept-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { boxImage } from "./containers/box-image";
 import { BOX } from "./containers/tasks";
 

@@ -4,14 +4,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { synthesizedMachines } from "../drills/synthesized-user-data";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
-import { printable } from "../../tools/terminal/printable";
-import {
-  type RehearsedProject,
-  startRehearsedProject,
-} from "../../tools/simulation/rehearsal/rehearsed-project";
-import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { leftBehind } from "../../simulation/aws/account/leftovers";
+import { printable } from "../../client/terminal/printable";
+import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
+import { serviceStatus } from "../../simulation/rehearsal/service-status";
 import { declareOnly, declareServices, ROUTED_SHOP } from "../../development/package/declare-services";
 import { plans, results } from "./deploy-output";
 import { runningTasks, sshConnections } from "./running-tasks";

@@ -1,4 +1,4 @@
-import { printable } from "../../tools/terminal/printable";
+import { printable } from "../../client/terminal/printable";
 
 /** What Terraform would do, or did, in one command, by stack order. */
 export function plans(output: string): string[] {

@@ -1,4 +1,4 @@
-import { OWN_KEYS } from "../../tools/simulation/terraform/prepare-connections";
+import { OWN_KEYS } from "../../simulation/terraform/prepare-connections";
 
 const KEY = `$HOME/${OWN_KEYS}/colleague`;
 

@@ -1,7 +1,7 @@
-import type { KeptProject } from "../tools/simulation/kept-project";
+import type { KeptProject } from "../simulation/kept-project";
 
 /**
- * Checks with the real Terraform and SSH that a plan says what then happens. `tools/deploy/edits/edits.program.ts` tries many more edits, with
+ * Checks with the real Terraform and SSH that a plan says what then happens. `cli/deploy/edits/edits.program.ts` tries many more edits, with
  * models of both.
  */
 export function describePlans(

@@ -13,15 +13,15 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { guideEnvironment } from "../../tools/guide/guide-environment";
-import type { GuideReport } from "../../tools/guide/guide-report";
-import { GuideRun } from "../../tools/guide/guide-run";
-import { parseGuide, type Phase, type Step } from "../../tools/guide/parse-guide";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { guideEnvironment } from "../../cli/guide/guide-environment";
+import type { GuideReport } from "../../cli/guide/guide-report";
+import { GuideRun } from "../../cli/guide/guide-run";
+import { parseGuide, type Phase, type Step } from "../../cli/guide/parse-guide";
 import { describeTerraform } from "../support/terraform";
-import { done, writePhases } from "../tools/guide/guides";
-import { writeSmallProject } from "../tools/simulation/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { done, writePhases } from "../cli/guide/guides";
+import { writeSmallProject } from "../simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
 const COMMAND = join(REPOSITORY, "tools/bin/cdktf-mesos-tools.js");
@@ -54,7 +54,7 @@ function pretend(steps: readonly Step[], failAt = "none") {
   const folder = mkdtempSync(join(directory, "clone-"));
   mkdirSync(join(folder, "programs"));
   const standIn = join(folder, "programs/program");
-  copyFileSync(join(__dirname, "../tools/guide/stand-ins/program"), standIn);
+  copyFileSync(join(__dirname, "../cli/guide/stand-ins/program"), standIn);
   for (const program of PROGRAMS) symlinkSync(standIn, join(folder, "programs", program));
   writeFileSync(join(folder, "programs/fail-at"), `${failAt}\n`);
   writeFileSync(join(folder, "key"), "");

@@ -6,16 +6,13 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { declareServices } from "../../development/package/declare-services";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
-import { outputOf } from "../../tools/simulation/project/command-run";
-import {
-  type RehearsedProject,
-  startRehearsedProject,
-} from "../../tools/simulation/rehearsal/rehearsed-project";
-import { CDKTF_PRELOADS } from "../../tools/simulation/project/simulated-project";
-import { cdktfCli } from "../../tools/stacks/cdktf-cli";
-import { printable } from "../../tools/terminal/printable";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { leftBehind } from "../../simulation/aws/account/leftovers";
+import { outputOf } from "../../simulation/project/command-run";
+import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
+import { CDKTF_PRELOADS } from "../../simulation/project/simulated-project";
+import { cdktfCli } from "../../client/stacks/cdktf-cli";
+import { printable } from "../../client/terminal/printable";
 import { onTerminal } from "../support/on-terminal";
 
 const SOURCE = join(__dirname, "../..");

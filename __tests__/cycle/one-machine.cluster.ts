@@ -3,9 +3,9 @@ import { join } from "node:path";
 
 import { sha256 } from "../../lib/private/hash";
 import { describeTerraform } from "../support/terraform";
-import { KeptProject } from "../tools/simulation/kept-project";
-import { linkModules } from "../tools/simulation/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { KeptProject } from "../simulation/kept-project";
+import { linkModules } from "../simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const PROGRAM = `
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
@@ -39,7 +39,7 @@ describeTerraform("one machine on AWS that is master and agent", () => {
   let kept: KeptProject;
   beforeAll(async () => {
     for (const part of ["common", "example"])
-      cpSync(join(__dirname, "../../tools/new-project/template", part), directory, { recursive: true });
+      cpSync(join(__dirname, "../../cli/new-project/template", part), directory, { recursive: true });
     writeFileSync(join(directory, "main.ts"), PROGRAM);
     linkModules(join(directory, "node_modules"));
     kept = await KeptProject.start("rehearse", directory);

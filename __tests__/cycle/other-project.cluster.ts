@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { synthesize } from "../../tools/stacks/synthesize";
+import { synthesize } from "../../client/stacks/synthesize";
 import { writeProject } from "../compose/projects";
 import { describeTerraform } from "../support/terraform";
-import { KeptProject } from "../tools/simulation/kept-project";
-import { linkModules } from "../tools/simulation/rehearsal/small-project";
+import { KeptProject } from "../simulation/kept-project";
+import { linkModules } from "../simulation/rehearsal/small-project";
 
-const SETTINGS = readFileSync(join(__dirname, "../../tools/new-project/template/common/cdktf.json"), "utf8");
+const SETTINGS = readFileSync(join(__dirname, "../../cli/new-project/template/common/cdktf.json"), "utf8");
 
 const program = (stack: string, body: string) => `
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";

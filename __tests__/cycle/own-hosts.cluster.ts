@@ -3,8 +3,8 @@ import { join } from "node:path";
 
 import { macosPath } from "../../development/macos/macos-path";
 import { describeTerraform } from "../support/terraform";
-import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { KeptProject, writeHostsProject } from "../simulation/kept-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { boxImage } from "./containers/box-image";
 import { describeBinds } from "./containers/describe-binds";
 import { describeContainers } from "./containers/describe-containers";

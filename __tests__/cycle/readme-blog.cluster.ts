@@ -1,7 +1,7 @@
 import { writeProject } from "../compose/projects";
 import { describeTerraform } from "../support/terraform";
-import { writeReadmeBlog } from "../tools/new-project/support";
-import { KeptProject } from "../tools/simulation/kept-project";
+import { writeReadmeBlog } from "../cli/new-project/support";
+import { KeptProject } from "../simulation/kept-project";
 
 describeTerraform("the README's blog", () => {
   it.each(["Start on one server", "Or on AWS"])("answers at its URL without an edit: %s", async (heading) => {

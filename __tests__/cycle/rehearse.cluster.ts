@@ -4,14 +4,14 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { processesOf } from "../../tools/simulation/aws/account/leftovers";
-import type { RehearsalReport } from "../../tools/simulation/rehearsal/rehearsal-report";
-import { rehearse } from "../../tools/simulation/rehearsal/rehearse";
-import { WITHOUT_AWS } from "../../tools/simulation/terraform/real-provider/loopback-aws";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { processesOf } from "../../simulation/aws/account/leftovers";
+import type { RehearsalReport } from "../../simulation/rehearsal/rehearsal-report";
+import { rehearse } from "../../simulation/rehearsal/rehearse";
+import { WITHOUT_AWS } from "../../simulation/terraform/real-provider/loopback-aws";
 import { describeTerraform } from "../support/terraform";
-import { writeSmallProject } from "../tools/simulation/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { writeSmallProject } from "../simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/cdktf-mesos-tools.js");
 const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";

@@ -1,4 +1,4 @@
-import type { Rehearsal } from "../../tools/simulation/rehearsal";
+import type { Rehearsal } from "../../simulation/rehearsal";
 
 /** What tells one run of a task from another. */
 export interface RunningTask {

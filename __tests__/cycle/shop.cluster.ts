@@ -4,16 +4,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { leftBehind, namespaceHoldersOf } from "../../tools/simulation/aws/account/leftovers";
-import { within } from "../../tools/simulation/lab/within";
-import {
-  type RehearsedProject,
-  startRehearsedProject,
-} from "../../tools/simulation/rehearsal/rehearsed-project";
-import { openFront, type Front } from "../../tools/simulation/rehearsal/front";
-import { VISIT } from "../../tools/sock-shop/visit";
-import { Shopper } from "../tools/sock-shop/shopper";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { leftBehind, namespaceHoldersOf } from "../../simulation/aws/account/leftovers";
+import { within } from "../../simulation/lab/within";
+import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
+import { openFront, type Front } from "../../simulation/rehearsal/front";
+import { VISIT } from "../../cli/sock-shop/visit";
+import { Shopper } from "../cli/sock-shop/shopper";
 import { expectInDocs } from "./transcript";
 import { withoutCli } from "./without-cli";
 

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { makeKeyPair } from "../../simulation/aws/account/key-pair";
 import { servesApi } from "../support/fake-launcher";
 import { BEGINS } from "../support/login-shells";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 

@@ -4,13 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
-import {
-  type RehearsedProject,
-  startRehearsedProject,
-} from "../../tools/simulation/rehearsal/rehearsed-project";
-import type { ReplicaStatus } from "../../tools/cluster-client/replicas";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { leftBehind } from "../../simulation/aws/account/leftovers";
+import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
+import type { ReplicaStatus } from "../../client/cluster/replicas";
 import { freePort } from "../support/free-port";
 import { onTerminal } from "../support/on-terminal";
 import { describeTerraform } from "../support/terraform";

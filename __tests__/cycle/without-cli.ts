@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { CommandRun } from "../../tools/simulation/project/command-run";
-import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
+import type { CommandRun } from "../../simulation/project/command-run";
+import type { RehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
 
 const ACTIONS = { deploy: ["apply"], destroy: ["apply", "-destroy"] };
 

@@ -2,8 +2,8 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { findProgram } from "../../tools/terminal/find-program";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { findProgram } from "../../client/terminal/find-program";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const MAIN = join(__dirname, "../../development/first-run/main.js");
 const PROGRAMS = ["curl", "jq", "ssh", "openssl", "ip", "flock", "nsenter", "unshare", "terraform", "git"];

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { COMMANDS } from "../../tools/commands";
+import { COMMANDS } from "../../cli/commands";
 import { REPOSITORY } from "./pages";
 
 const page = (name: string) => readFileSync(join(REPOSITORY, "docs/reference", name), "utf8");

@@ -58,7 +58,7 @@ function tables(head = "| message | what to do |"): string[][][] {
 
 /** The text of each source file, in which a message that is written in several parts is whole. */
 function sources(): string[] {
-  return ["lib", "launcher", "agent", "tools"]
+  return ["lib", "machines", "client", "cli", "simulation", "tools"]
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), { encoding: "utf8", recursive: true }).map((name) =>
         join(ROOT, folder, name),

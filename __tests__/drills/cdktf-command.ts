@@ -1,5 +1,5 @@
-import { printable } from "../../tools/terminal/printable";
-import type { RunOptions, SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import { printable } from "../../client/terminal/printable";
+import type { RunOptions, SimulatedProject } from "../../simulation/project/simulated-project";
 
 /** Arguments of `cdktf deploy` and `destroy` for the stack `mesos` alone. */
 export const MESOS_STACK = [

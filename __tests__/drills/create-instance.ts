@@ -1,5 +1,5 @@
 import type { NodeRole } from "../../lib/mesos/node/node-files";
-import type { Lab, LabMachine } from "../../tools/simulation/lab";
+import type { Lab, LabMachine } from "../../simulation/lab";
 
 /** An instance as a stack declares it. */
 export interface DeclaredInstance {

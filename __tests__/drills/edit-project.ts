@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import type { SimulatedProject } from "../../simulation/project/simulated-project";
 
 /** Changes keys of `context` in the cdktf.json of a project's copy. */
 export function changeContext({ project }: Pick<SimulatedProject, "project">, changed: object): void {

@@ -1,8 +1,8 @@
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
-import type { Lab } from "../../tools/simulation/lab";
-import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab";
-import { stretched, within } from "../../tools/simulation/lab/within";
-import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../simulation/lab";
+import type { LabCommandResult, LabMachine } from "../../simulation/lab";
+import { stretched, within } from "../../simulation/lab/within";
+import type { SimulatedProject } from "../../simulation/project/simulated-project";
 import { differences, type MesosState, type MesosTaskState, type Served, served } from "./cluster-state";
 
 /**

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { ORIGINAL_PROJECT, type SimulatedProject } from "../../tools/simulation/project/simulated-project";
-import { readCdktfJson } from "../../tools/stacks/cdktf-json";
+import { ORIGINAL_PROJECT, type SimulatedProject } from "../../simulation/project/simulated-project";
+import { readCdktfJson } from "../../client/stacks/cdktf-json";
 import { changeContext } from "./edit-project";
 import { npmAssignments } from "./npm-settings";
 import type { Shell } from "./rented/shell";

@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { renameSync } from "node:fs";
 import * as path from "node:path";
-import type { Lab } from "../../tools/simulation/lab";
-import { type CommandRun, outputOf } from "../../tools/simulation/project/command-run";
-import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../simulation/lab";
+import { type CommandRun, outputOf } from "../../simulation/project/command-run";
+import type { SimulatedProject } from "../../simulation/project/simulated-project";
 
 const COMMAND = path.join(__dirname, "../../tools/bin/sock-shop.js");
 

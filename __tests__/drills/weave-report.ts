@@ -1,4 +1,4 @@
-import type { LabMachine } from "../../tools/simulation/lab";
+import type { LabMachine } from "../../simulation/lab";
 import { runScript } from "./lab-cluster";
 
 /** The parts of `weave report` that drills read. */

@@ -1,15 +1,15 @@
 import { join } from "node:path";
 
-import { stageProject } from "../../tools/simulation/project/staged-project";
+import { stageProject } from "../../simulation/project/staged-project";
 import {
   type NamedFault,
   REHEARSAL_FAULTS,
   type RehearsalFault,
   rehearsalFault,
-} from "../../tools/simulation/rehearsal/rehearsal-faults";
-import { rehearse } from "../../tools/simulation/rehearsal/rehearse";
+} from "../../simulation/rehearsal/rehearsal-faults";
+import { rehearse } from "../../simulation/rehearsal/rehearse";
 import { declareOnly, ROUTED_SHOP } from "../../development/package/declare-services";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
 

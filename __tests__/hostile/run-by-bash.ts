@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 
 import type { TerraformStack } from "cdktf";
 
-import { userDataFiles } from "../../tools/stacks/user-data";
+import { userDataFiles } from "../../client/stacks/user-data";
 import { allResources, type Block } from "../support/template";
 import { type Case, stackWith } from "./cases";
 import type { Taken } from "./check-inputs";

@@ -1,5 +1,5 @@
-import { linkAsset, unlinkAsset } from "../../launcher/commands/assets";
-import { holding } from "../../launcher/commands/command";
+import { linkAsset, unlinkAsset } from "../../machines/launcher/commands/assets";
+import { holding } from "../../machines/launcher/commands/command";
 import { TestHost } from "./support/test-host";
 
 it("lists an asset's link for removal while another command is adding its own", async () => {

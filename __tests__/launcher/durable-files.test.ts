@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathsOf } from "../../launcher/model/paths";
-import { durableFiles } from "../../launcher/system/durable-files";
-import { nodeDisk } from "../../launcher/system/node-disk";
-import type { Files } from "../../launcher/system/ports";
+import { pathsOf } from "../../machines/launcher/model/paths";
+import { durableFiles } from "../../machines/launcher/system/durable-files";
+import { nodeDisk } from "../../machines/launcher/system/node-disk";
+import type { Files } from "../../machines/launcher/system/ports";
 import { SimulatedClock } from "./support/simulated-clock";
 import { VolatileDisk } from "./support/volatile-disk";
 

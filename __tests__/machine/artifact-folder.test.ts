@@ -5,8 +5,8 @@ import { Readable } from "node:stream";
 import { Testing } from "cdktf";
 import { storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../lib/contracts/artifact-folder";
 import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
-import { writeFolder } from "../../tools/commands/save-artifacts/write-folder";
-import { imageParts } from "../../tools/machine-image/packer-template";
+import { writeFolder } from "../../cli/commands/save-artifacts/write-folder";
+import { imageParts } from "../../cli/machine-image/packer-template";
 import { testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 

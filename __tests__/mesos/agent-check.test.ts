@@ -1,9 +1,9 @@
 import type { TerraformStack } from "cdktf";
 import { MesosJob, MesosTask } from "../../lib";
-import { allResourcesOf, type Template } from "../../tools/stacks/template";
-import { targetsBesideAgentCheck } from "../../tools/terraform/agent-check";
-import type { Plan } from "../../tools/terraform/plan";
-import { stepInput } from "../../tools/stacks/template";
+import { allResourcesOf, type Template } from "../../client/stacks/template";
+import { targetsBesideAgentCheck } from "../../client/terraform/agent-check";
+import type { Plan } from "../../client/terraform/plan";
+import { stepInput } from "../../client/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { configurationOf } from "../support/template";
 

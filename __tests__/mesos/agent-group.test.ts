@@ -4,7 +4,7 @@ import type { AgentGroupProps } from "../../lib/mesos/cluster/aws/agent-group";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
-import { userDataFiles } from "../../tools/stacks/user-data";
+import { userDataFiles } from "../../client/stacks/user-data";
 import { definitionsOf } from "../support/connecting";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";

@@ -4,7 +4,7 @@ import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
 import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
-import { synthesized } from "../tools/deploy/summary/plans";
+import { synthesized } from "../cli/deploy/summary/plans";
 
 const autoscaling = { maxReplicas: 3, targetCpuPercent: 70 };
 

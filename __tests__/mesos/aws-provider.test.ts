@@ -25,7 +25,7 @@ import {
   VolumeBackup,
 } from "../../lib";
 import { tagScaledMachines } from "../../lib/mesos/cluster/aws/default-tags";
-import { hostsOf } from "../../tools/inspect/reach/hosts";
+import { hostsOf } from "../../cli/inspect/reach/hosts";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
 import { importedCluster, testApp, testCluster, testNetwork, testStack, warningsOf } from "../support/stacks";

@@ -3,7 +3,7 @@ import { type App, TerraformOutput, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 
 import { HostCluster, LoadBalancer, MesosCluster } from "../../lib";
-import { ownOutputs } from "../../tools/cluster-client/outputs/cluster-outputs";
+import { ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { configurationOf } from "../support/template";
 

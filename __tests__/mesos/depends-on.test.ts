@@ -10,8 +10,8 @@ import {
   TaskSecret,
   VolumeBackup,
 } from "../../lib";
-import { dependenciesOf, withDependents } from "../../tools/deploy/part/dependencies";
-import { allResourcesOf, type Template } from "../../tools/stacks/template";
+import { dependenciesOf, withDependents } from "../../cli/deploy/part/dependencies";
+import { allResourcesOf, type Template } from "../../client/stacks/template";
 import { writeProject } from "../compose/projects";
 import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";

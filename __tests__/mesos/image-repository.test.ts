@@ -15,7 +15,7 @@ import {
   SecurityGuard,
   TaskImage,
 } from "../../lib";
-import { keepImagesOnMasters } from "../../tools/simulation/terraform/ecr-images";
+import { keepImagesOnMasters } from "../../simulation/terraform/ecr-images";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf, resourcesById, resourcesOf } from "../support/template";
 import { runsStep } from "../support/steps";

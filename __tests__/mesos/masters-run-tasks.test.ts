@@ -10,8 +10,8 @@ import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-prop
 import { LoadBalancer } from "../../lib/mesos/access/balancers/load-balancer";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
-import type { ClusterOutput } from "../../tools/cluster-client/outputs/cluster-outputs";
-import { frontsOf } from "../../tools/cluster-client/urls";
+import type { ClusterOutput } from "../../client/cluster/outputs/cluster-outputs";
+import { frontsOf } from "../../client/cluster/urls";
 import { appStacks } from "../support/app";
 import { testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, configurationOf, resourcesById, resourcesOf } from "../support/template";

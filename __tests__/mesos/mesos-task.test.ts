@@ -8,7 +8,7 @@ import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { UpdateStrategy } from "../../lib/mesos/workloads/task-properties/update-strategy";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block } from "../support/template";

@@ -7,11 +7,11 @@ import { transpile, ModuleKind } from "typescript";
 import * as library from "../../lib";
 import { MesosTask, OutboundProtocol, type OutboundRule, SecurityGuard } from "../../lib";
 import { MesosStack, readContext, StateLocation } from "../../lib/app";
-import { halfOpenRules, reachability, reachText } from "../../tools/inspect/reach";
+import { halfOpenRules, reachability, reachText } from "../../cli/inspect/reach";
 import { pages } from "../docs/pages";
 import { testApp, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
-import { chartOf } from "../tools/inspect/draw/chart";
+import { chartOf } from "../cli/inspect/draw/chart";
 
 const MAIL = { port: 587, cidrs: ["0.0.0.0/0"] };
 

@@ -12,7 +12,7 @@ import {
   type RouterOptions,
   type TaskRoute,
 } from "../../lib";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 import { definitionsOf, routesOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";

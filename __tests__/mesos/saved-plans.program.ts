@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { MesosTask, TaskImage } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);

@@ -8,7 +8,7 @@ import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { programText } from "../../lib/machine/programs";
 import { leanAgentArchive } from "../../lib/mesos/node/node-files";
 import type { ScalingGroupProps } from "../../lib/mesos/cluster/aws/agent-group";
-import { userDataFiles } from "../../tools/stacks/user-data";
+import { userDataFiles } from "../../client/stacks/user-data";
 import { USER_DATA_LIMIT_BYTES } from "../../lib/machine/user-data-base64";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";

@@ -8,7 +8,7 @@ import { DockerIgnore } from "../../lib/mesos/workloads/images/docker-ignore";
 import { SAVED_TEXTS } from "../support/saved-texts";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import type { Block } from "../support/template";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 
 const base = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-test-"));
 afterAll(() => fs.rmSync(base, { recursive: true }));

@@ -6,7 +6,7 @@ import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { TerraformVariable } from "cdktf";
 
 import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
-import { userDataFiles } from "../../tools/stacks/user-data";
+import { userDataFiles } from "../../client/stacks/user-data";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesById, resourcesOf } from "../support/template";
 

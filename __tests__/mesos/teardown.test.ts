@@ -5,7 +5,7 @@ import type { StepName } from "../../lib/contracts/step-inputs";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 

@@ -11,7 +11,7 @@ import {
   type VolumeBackupProps,
 } from "../../lib";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp } from "../support/stacks";
 import { withoutSecretHashes } from "../support/template";

@@ -6,18 +6,18 @@ import { Inbox } from "../drills/alerts/messages";
 import { TaskSecret } from "../../lib";
 import { URL_CHANNELS } from "../../lib/monitoring/alert-options";
 import { alertsTask } from "../../lib/monitoring/own-tasks";
-import { alertReport, testReport } from "../../tools/commands/alerts/index";
-import { answersIn, askArgs, type AskService } from "../../tools/cluster-client/monitoring/ask-service";
-import { endSilences, silence } from "../../tools/cluster-client/monitoring/silences";
+import { alertReport, testReport } from "../../cli/commands/alerts/index";
+import { answersIn, askArgs, type AskService } from "../../client/cluster/monitoring/ask-service";
+import { endSilences, silence } from "../../client/cluster/monitoring/silences";
 import { testWith } from "../rootfs/test-with";
 import { StartedTask, until } from "./started-task";
 
-const TOOLS = join(__dirname, "../../tools");
+const REPOSITORY = join(__dirname, "../..");
 
 /** The version of the image, if you have it. Debian's is older, and needs the changes that the simulated image makes. */
 const OWN = spawnSync("sh", ["-c", "command -v alertmanager"], { encoding: "utf8" }).stdout.trim();
 const PROGRAM = OWN || "prometheus-alertmanager";
-const OLDER = `node ${TOOLS}/simulation/images/prom/alertmanager-linux-amd64/usr/local/lib/older-config.js alertmanager.yml; set -- "\${@:1:$#-1}"`;
+const OLDER = `node ${REPOSITORY}/simulation/images/prom/alertmanager-linux-amd64/usr/local/lib/older-config.js alertmanager.yml; set -- "\${@:1:$#-1}"`;
 
 const CHANNELS = ["mail", "/slack", "/discord", "/ntfy", "/webhook", ...(OWN ? ["/teams"] : [])];
 const PAGE = "https://status.example.com/consoles/services.html";
@@ -65,7 +65,7 @@ async function open(): Promise<void> {
   ask = (request) => {
     const args = askArgs("127.0.0.1", Number(new URL(url).port), request);
     return answersIn(
-      execFileSync(join(TOOLS, "cluster-client/bin/ask-replicas"), args, { encoding: "utf8" }),
+      execFileSync(join(REPOSITORY, "client/cluster/bin/ask-replicas"), args, { encoding: "utf8" }),
       "alertmanager",
     );
   };

@@ -25,7 +25,7 @@ const APPLICATION = [
   { taskName: "web", replicas: 1, needs: ["api"], agent: 2, cpus: [0.02, 0.2], memory: [61, 768] },
 ] as const;
 
-/** The state of a cluster as Prometheus sees it, which a test changes. The names are those that `agent/metrics` serves. */
+/** The state of a cluster as Prometheus sees it, which a test changes. The names are those that `machines/agent/metrics` serves. */
 export class ClusterModel {
   /** `silent` ones are in DNS but do not answer; `gone` ones are not in DNS. */
   public readonly agents = new Map<string, "up" | "silent" | "gone">(AGENTS.map((agent) => [agent, "up"]));

@@ -12,7 +12,7 @@ import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { sha256 } from "../../lib/private/hash";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { watchedTasks } from "../../lib/monitoring/watched-tasks";
-import { reachability, reachText } from "../../tools/inspect/reach";
+import { reachability, reachText } from "../../cli/inspect/reach";
 import { Sandbox } from "../rootfs/sandbox";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";

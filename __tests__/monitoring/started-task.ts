@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 
 import type { OwnTask } from "../../lib/monitoring/own-tasks";
-import { within } from "../../tools/simulation/lab/within";
+import { within } from "../../simulation/lab/within";
 import { Sandbox } from "../rootfs/sandbox";
 
 /** The command of a task, run by BusyBox as in its image, with the real program, on a free port of loopback. */

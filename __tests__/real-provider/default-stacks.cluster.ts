@@ -2,9 +2,9 @@ import { join } from "node:path";
 
 import { REQUIRED_VERSION } from "../../development/real-provider/installed";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { stageProject } from "../../tools/simulation/project/staged-project";
-import { rehearse } from "../../tools/simulation/rehearsal/rehearse";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { stageProject } from "../../simulation/project/staged-project";
+import { rehearse } from "../../simulation/rehearsal/rehearse";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { useInstalledProvider } from "./terraform-environment";
 
 const REPOSITORY = join(__dirname, "../..");

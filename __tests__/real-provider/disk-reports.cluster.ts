@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { withDisks } from "../../tools/simulation/aws/account/disks";
-import { receiveMachineReports } from "../../tools/simulation/aws/moto/machine-reports";
-import { startMoto } from "../../tools/simulation/aws/moto/moto";
-import { recordingStore } from "../tools/simulation/aws/account/recording-store";
+import { withDisks } from "../../simulation/aws/account/disks";
+import { receiveMachineReports } from "../../simulation/aws/moto/machine-reports";
+import { startMoto } from "../../simulation/aws/moto/moto";
+import { recordingStore } from "../simulation/aws/account/recording-store";
 
 it("moto reports disks as the simulated provider does, but no root volumes", async () => {
   const folder = mkdtempSync(join(tmpdir(), "cdktf-mesos-disks-"));

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 
 import { FIRST_VERSION } from "../../development/real-provider/installed";
-import { rehearse } from "../../tools/simulation/rehearsal/rehearse";
-import { writeSmallProject } from "../tools/simulation/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { rehearse } from "../../simulation/rehearsal/rehearse";
+import { writeSmallProject } from "../simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { useInstalledProvider } from "./terraform-environment";
 
 /**

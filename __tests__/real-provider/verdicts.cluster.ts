@@ -10,7 +10,7 @@ import { RealAws } from "../../development/real-provider/real-aws";
 import { SimulatedAws } from "../../development/real-provider/simulated-aws";
 import { synthesizedResources } from "../../development/real-provider/synthesized";
 import { WRONG_RESOURCES } from "../../development/real-provider/wrong-resources";
-import { readStacksAround } from "../../tools/stacks/stack-files";
+import { readStacksAround } from "../../client/stacks/stack-files";
 
 const REPOSITORY = join(__dirname, "../..");
 
@@ -37,7 +37,7 @@ describe("the real provider and the simulated one", () => {
     ]);
     const others = (await Promise.all(verdicts)).filter(([, expected, found]) => expected !== found);
 
-    // __tests__/tools/simulation/aws/provider/wrong-resources.test.ts asks the simulated one
+    // __tests__/simulation/aws/provider/wrong-resources.test.ts asks the simulated one
     expect(others).toEqual([]);
   });
 

@@ -6,9 +6,9 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 
 import { MesosCluster, Network, type VolumeProps } from "../../lib";
-import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { readStack } from "../../tools/stacks/stack-files";
-import type { Block } from "../../tools/stacks/template";
+import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { readStack } from "../../client/stacks/stack-files";
+import type { Block } from "../../client/stacks/template";
 import type { TerraformRun } from "../support/terraform";
 
 /** A synthesized cluster with volumes. */

@@ -6,7 +6,7 @@ import { checkPolicies, enforcePolicy } from "../../development/real-provider/en
 import { recordActions, recordedActions } from "../../development/real-provider/guide-policy";
 import { inventory } from "../../development/real-provider/inventory";
 import type { VolumeProps } from "../../lib";
-import { type Moto, startMoto } from "../../tools/simulation/aws/moto/moto";
+import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
 import { guideActions } from "../support/documented-permissions";
 import { runProgram, type TerraformRun } from "../support/terraform";
 import { awsChanges, refused, source, succeeded, volumeStack, type VolumeStack } from "./volume-stack";
@@ -22,7 +22,7 @@ interface Disk {
 
 const OF_VOLUME = { "Filter.1.Name": "tag:cdktf-mesos:volume", "Filter.1.Value.1": "data" };
 
-// __tests__/tools/simulation/aws/provider/volumes.cluster.ts has the cases that need no real provider.
+// __tests__/simulation/aws/provider/volumes.cluster.ts has the cases that need no real provider.
 describe("volumes, deployed with the real provider and the documented permissions", () => {
   const project = mkdtempSync(join(tmpdir(), "cdktf-mesos-real-"));
   const actions = new Set<string>();

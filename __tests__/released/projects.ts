@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { REPOSITORY } from "../docs/pages";
-import { linkModules } from "../tools/simulation/rehearsal/small-project";
+import { linkModules } from "../simulation/rehearsal/small-project";
 import { manualIn, type Snippet, snippetsOf } from "./manual";
 import { COMPOSE_FILE, editedPrograms, framed } from "./snippet-programs";
 

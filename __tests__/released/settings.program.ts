@@ -2,7 +2,7 @@
 import { DOCUMENTED_RELEASE, extractCommit } from "../../development/package/extract-commit";
 import { readContext, StateLocation } from "../../lib/app";
 import { REPOSITORY } from "../docs/pages";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { MANUAL, manualIn, snippetsOf, textOf } from "./manual";
 
 type Context = Record<string, unknown>;

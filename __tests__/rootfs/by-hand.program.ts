@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { servesApi } from "../support/fake-launcher";
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
 import { BEGINS } from "../support/login-shells";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 

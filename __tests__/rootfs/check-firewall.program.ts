@@ -6,8 +6,7 @@ import type { ClusterPort } from "../../lib/mesos/access/routes/published-ports"
 import { testStack } from "../support/stacks";
 import { NodeSandbox } from "./node-sandbox";
 
-const owners = (name: string) =>
-  readFileSync(join(__dirname, "../../__tests__/drills/firewalls", name), "utf8");
+const owners = (name: string) => readFileSync(join(__dirname, "../drills/firewalls", name), "utf8");
 
 const PLAN = planHosts(testStack(), {
   clusterName: "home",

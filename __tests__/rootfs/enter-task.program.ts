@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
-const SCRIPT = readFileSync(join(__dirname, "../../tools/commands/exec/bin/enter-task"), "utf8");
+const SCRIPT = readFileSync(join(__dirname, "../../cli/commands/exec/bin/enter-task"), "utf8");
 
 const SUPERVISOR = join(
   __dirname,

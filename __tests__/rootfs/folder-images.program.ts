@@ -8,13 +8,13 @@ import { join } from "node:path";
 import { programText } from "../../lib/machine/programs";
 import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
+import { makeKeyPair } from "../../simulation/aws/account/key-pair";
+import { assetAnswer, WEBUI_DIR } from "../../simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
 import { type Run, Sandbox } from "./sandbox";
 import { HOST_KEYS_FOLDER } from "../../lib/contracts/file-paths";
-import { ALL_KEYS_AT } from "../../tools/cluster-client/ssh/records";
-import { accessTo, runStep } from "../tools/cluster-client/steps/support";
+import { ALL_KEYS_AT } from "../../client/cluster/ssh/records";
+import { accessTo, runStep } from "../client/cluster/steps/support";
 
 const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
 /** The port of masters is fixed, so each run takes addresses of its own on loopback. */

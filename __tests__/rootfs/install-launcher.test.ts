@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 
-import { findProgram } from "../../tools/terminal/find-program";
+import { findProgram } from "../../client/terminal/find-program";
 import { Sandbox, shipped } from "./sandbox";
 import { testWith } from "./test-with";
 

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
-import { forMesos } from "../../launcher/services/container-start";
-import { storeArchive } from "../../launcher/model/task-files";
+import { forMesos } from "../../machines/launcher/services/container-start";
+import { storeArchive } from "../../machines/launcher/model/task-files";
 import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import { startIn } from "../../lib/contracts/container-spec";
 import type { TaskInfo } from "../../lib/contracts/definition-format";

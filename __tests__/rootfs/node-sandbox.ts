@@ -142,7 +142,7 @@ function shippedFiles(role: string, place: string): ShippedFile[] {
   // clean-host sends these.
   if (place === "host")
     for (const script of ["prepare-removal", "spare-docker"])
-      sources.set(join(SCRIPTS, "bin", script), shipped(`../tools/migration/bin/${script}`));
+      sources.set(join(SCRIPTS, "bin", script), shipped(`../cli/migration/bin/${script}`));
   return [...sources]
     .filter(([, source]) => statSync(source).isFile())
     .map(([name, source]) => {

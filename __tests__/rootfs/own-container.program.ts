@@ -7,14 +7,14 @@ import { installPrograms } from "./test-container";
 import { IMAGE_VARIABLE } from "../../lib/contracts/image-settings";
 import { type ContainerStart, START_VARIABLE } from "../../lib/contracts/container-spec";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
-import { firstProcessBelow } from "../../tools/simulation/aws/account/process-family";
-import { containerCommand, TASK_PROGRAMS } from "../../tools/simulation/mesos/task/container-command";
-import type { TaskInfo } from "../../tools/simulation/mesos/task-info";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { eventually } from "../../simulation/aws/account/eventually";
+import { firstProcessBelow } from "../../simulation/aws/account/process-family";
+import { containerCommand, TASK_PROGRAMS } from "../../simulation/mesos/task/container-command";
+import type { TaskInfo } from "../../simulation/mesos/task-info";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
-const ENTER_TASK = fs.readFileSync(join(REPOSITORY, "tools/commands/exec/bin/enter-task"), "utf8");
+const ENTER_TASK = fs.readFileSync(join(REPOSITORY, "cli/commands/exec/bin/enter-task"), "utf8");
 const ADDRESS = "10.32.0.7";
 const AGENT = `mount -t tmpfs tmpfs /run; ip link set lo up; ip address add ${ADDRESS} dev lo; exec "$@" >>stdout 2>&1`;
 /** Like `gosu app`. */
@@ -37,7 +37,7 @@ function write(file: string, content: string | Buffer): void {
 
 beforeAll(() => {
   for (const name of TASK_PROGRAMS)
-    write(join(programs, name), fs.readFileSync(join(REPOSITORY, "tools/simulation/mesos/task", name)));
+    write(join(programs, name), fs.readFileSync(join(REPOSITORY, "simulation/mesos/task", name)));
   write(join(directory, "hosts"), `127.0.0.1 localhost\n${ADDRESS} blog-web\n`);
 });
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
-import { ROLES_FOLDER } from "../../agent/roles/renew-credentials";
+import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
 import { LOGIN } from "../support/aws-api";
 import { NodeSandbox } from "./node-sandbox";
 import { eventually, type Run, shipped } from "./sandbox";

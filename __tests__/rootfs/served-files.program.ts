@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { assetAnswer } from "../../tools/simulation/mesos/http/assets";
+import { assetAnswer } from "../../simulation/mesos/http/assets";
 import { Sandbox } from "./sandbox";
 
 describe("the files that a Mesos master serves", () => {

@@ -8,7 +8,7 @@ import {
   buildRepository,
   KEY_FILE,
   signRepository,
-} from "../../tools/simulation/lab/programs/package/apt-repository";
+} from "../../simulation/lab/programs/package/apt-repository";
 import { NodeSandbox } from "./node-sandbox";
 
 const RELEASE = "noble/dists/noble/Release";

@@ -1,4 +1,4 @@
-/** The wiring of a start. Its rules are in `agent/start`. */
+/** The wiring of a start. Its rules are in `machines/agent/start`. */
 import * as fs from "node:fs";
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
 import { IS_ROOT, printed, TestContainer } from "./test-container";

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { FilledMount, FillRequest } from "../../lib/contracts/fill-request";
-import type { LaunchInfo } from "../../agent/start/launch-info";
+import type { LaunchInfo } from "../../machines/agent/start/launch-info";
 import { type ContainerStart, START_VARIABLE } from "../../lib/contracts/container-spec";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../lib/contracts/image-settings";
 import { programText } from "../../lib/machine/programs";

@@ -3,9 +3,9 @@ import * as fs from "node:fs";
 import { App, TerraformStack } from "cdktf";
 
 import { MesosTask, TaskImage } from "../../lib";
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { readStack } from "../../tools/stacks/stack-files";
-import { provideTerraform, terraformProgram } from "../../tools/terraform/provide-terraform";
+import { makeKeyPair } from "../../simulation/aws/account/key-pair";
+import { readStack } from "../../client/stacks/stack-files";
+import { provideTerraform, terraformProgram } from "../../client/terraform/provide-terraform";
 import { importedCluster } from "../support/stacks";
 import { Sandbox } from "./sandbox";
 import { apiScript } from "../support/fake-launcher";

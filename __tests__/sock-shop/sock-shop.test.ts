@@ -11,7 +11,7 @@ import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
-import { stepInput } from "../../tools/stacks/template";
+import { stepInput } from "../../client/stacks/template";
 import { inputsIn } from "../support/step-inputs";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
@@ -138,7 +138,7 @@ describe("SockShop", () => {
     const directory = mkdtempSync(join(tmpdir(), "traefik-"));
     const file = join(directory, "traefik.toml");
     copyFileSync(
-      join(__dirname, "../../tools/simulation/images/weaveworksdemos/edge-router/etc/traefik/traefik.toml"),
+      join(__dirname, "../../simulation/images/weaveworksdemos/edge-router/etc/traefik/traefik.toml"),
       file,
     );
     const { shellCommand = "" } = SOCK_SHOP_SERVICES.find(({ name }) => name === "edge-router") ?? {};

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { eventually } from "../../simulation/aws/account/eventually";
 import { ServiceCluster } from "./service-cluster";
 
 /** The services, in order. */

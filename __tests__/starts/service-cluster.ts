@@ -1,8 +1,8 @@
-import { type ClusterState, liveTasks, type Task } from "../../tools/simulation/mesos/cluster-state";
-import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
+import { type ClusterState, liveTasks, type Task } from "../../simulation/mesos/cluster-state";
+import { taskFromFlags } from "../../simulation/mesos/task-info";
 import { installWords, shellTask } from "../support/hand-made-tasks";
-import { NodeCluster } from "../tools/simulation/rehearsal/node-cluster";
-import { installLauncher, LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
+import { NodeCluster } from "../simulation/rehearsal/node-cluster";
+import { installLauncher, LAUNCHER } from "../simulation/rehearsal/shipped-launcher";
 
 /** About what it is between a real master and mesos-execute: long enough that starts overlap. */
 const MESSAGE_DELAY_SEC = 0.05;

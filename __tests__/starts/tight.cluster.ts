@@ -1,4 +1,4 @@
-import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { eventually } from "../../simulation/aws/account/eventually";
 import { seedsOr } from "../support/seeds";
 import { expectAllToStart, SERVICES, shuffledServices } from "./fourteen-services";
 import { ServiceCluster } from "./service-cluster";

@@ -4,8 +4,8 @@ import * as https from "node:https";
 import type { AddressInfo, Server } from "node:net";
 import { text } from "node:stream/consumers";
 
-import { makeCertificate } from "../../tools/simulation/lab/certificate";
-import { METADATA_ADDRESS, MetadataService } from "../../tools/simulation/lab/metadata-service";
+import { makeCertificate } from "../../simulation/lab/certificate";
+import { METADATA_ADDRESS, MetadataService } from "../../simulation/lab/metadata-service";
 
 /** Credentials of the machine's role. No secret in the tests may look like a part of them. */
 export const LOGIN = {

@@ -2,17 +2,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { awsProvider } from "../../tools/simulation/aws/provider/aws/aws-provider";
-import { Bindings } from "../../tools/simulation/aws/provider/bindings";
-import { Cloud } from "../../tools/simulation/aws/provider/cloud";
-import type { CloudObject } from "../../tools/simulation/aws/provider/cloud";
-import type { CloudHooks } from "../../tools/simulation/aws/provider/hooks";
-import { Lifecycle } from "../../tools/simulation/aws/provider/lifecycle";
-import type { ResourceType } from "../../tools/simulation/aws/provider/lifecycle";
-import { planChange } from "../../tools/simulation/aws/provider/plan";
-import { Schemas } from "../../tools/simulation/aws/provider/schemas";
-import { conform } from "../../tools/simulation/aws/provider/value";
-import type { Fields } from "../../tools/simulation/aws/provider/value";
+import { awsProvider } from "../../simulation/aws/provider/aws/aws-provider";
+import { Bindings } from "../../simulation/aws/provider/bindings";
+import { Cloud } from "../../simulation/aws/provider/cloud";
+import type { CloudObject } from "../../simulation/aws/provider/cloud";
+import type { CloudHooks } from "../../simulation/aws/provider/hooks";
+import { Lifecycle } from "../../simulation/aws/provider/lifecycle";
+import type { ResourceType } from "../../simulation/aws/provider/lifecycle";
+import { planChange } from "../../simulation/aws/provider/plan";
+import { Schemas } from "../../simulation/aws/provider/schemas";
+import { conform } from "../../simulation/aws/provider/value";
+import type { Fields } from "../../simulation/aws/provider/value";
 
 const REGION = "eu-west-1";
 const schemas = new Schemas(new Bindings("aws", join(__dirname, "..", "..")), awsProvider);

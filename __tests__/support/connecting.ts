@@ -3,7 +3,7 @@ import type { TerraformStack } from "cdktf";
 
 import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { definitionText } from "../../lib/mesos/workloads/task-definitions/task-definition";
-import { stepInput, stepsIn } from "../../tools/stacks/template";
+import { stepInput, stepsIn } from "../../client/stacks/template";
 import { infoOf } from "./task-info";
 import { type Block, resourcesById } from "./template";
 

@@ -1,10 +1,10 @@
 /** Stand-ins for the launcher's interface, for tests of commands. `TestHost` has the real one. */
 import { FORMAT } from "../../lib/contracts/format";
 import type { RequestName } from "../../lib/contracts/requests";
-import type { Ask } from "../../tools/cluster-client/launcher/masters";
-import { overSessions } from "../../tools/cluster-client/launcher/sessions";
+import type { Ask } from "../../client/cluster/launcher/masters";
+import { overSessions } from "../../client/cluster/launcher/sessions";
 
-/** Answers the requests of commands in this process. The test must call `jest.mock` for tools/cluster-client/launcher/sessions. */
+/** Answers the requests of commands in this process. The test must call `jest.mock` for client/cluster/launcher/sessions. */
 export function answerRequests(
   answer: (request: RequestName, params: Record<string, unknown>, host: string) => unknown,
 ): void {

@@ -1,6 +1,6 @@
 import { leaveCertificatesToNpm } from "../../development/package/certificates";
-import { usePrivatePrograms } from "../../tools/system/programs";
-import { provideTerraform } from "../../tools/terraform/provide-terraform";
+import { usePrivatePrograms } from "../../client/system/programs";
+import { provideTerraform } from "../../client/terraform/provide-terraform";
 
 /** Puts the private programs and Terraform on the `PATH` of all tests. Without Terraform, those that run it are skipped, or fail in CI. */
 export default function globalSetup(): void {

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 
 import { utils } from "ssh2";
 
-import { makeKeyPair, works } from "../../tools/simulation/aws/account/key-pair";
+import { makeKeyPair, works } from "../../simulation/aws/account/key-pair";
 
 /** A private key as a program writes it, by its kind and form. */
 export function makeKeys(): Record<string, string> {

@@ -1,6 +1,6 @@
 /** Commands of sh with which a test sends a request on a master, as root. */
 import type { ParamsOf, RequestName } from "../../lib/contracts/requests";
-import { shellWord } from "../../tools/terminal/shell-word";
+import { shellWord } from "../../client/terminal/shell-word";
 
 const ROOT = "/opt/cdktf-mesos/launcher";
 

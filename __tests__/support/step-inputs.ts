@@ -1,7 +1,7 @@
 import { Testing, type TerraformStack } from "cdktf";
 import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { allResourcesOf, stepInput, type Template } from "../../tools/stacks/template";
+import { allResourcesOf, stepInput, type Template } from "../../client/stacks/template";
 
 /** The inputs of all steps with one of these names, in the order of their resources. */
 export function inputsIn<Name extends StepName>(

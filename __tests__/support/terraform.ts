@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 
 import { App } from "cdktf";
 
-import { startTestProvider } from "../../tools/simulation/aws/provider";
-import type { CloudHooks, TestProvider } from "../../tools/simulation/aws/provider";
+import { startTestProvider } from "../../simulation/aws/provider";
+import type { CloudHooks, TestProvider } from "../../simulation/aws/provider";
 
 const REPOSITORY = join(__dirname, "..", "..");
 

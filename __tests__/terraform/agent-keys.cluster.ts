@@ -5,18 +5,18 @@ import { dirname, join } from "node:path";
 
 import { macosPath } from "../../development/macos/macos-path";
 import { METADATA_KEY } from "../../lib/contracts/resource-metadata";
-import type { DeployedCluster } from "../../tools/cluster-client/deployed-cluster";
-import { withKeyAgents } from "../../tools/cluster-client/ssh/key-agent";
-import { sshArgs } from "../../tools/cluster-client/ssh/ssh-args";
-import { realSurroundings, type Surroundings } from "../../tools/new-project/surroundings";
-import { agentEnvironment } from "../../tools/terraform/stack-agent";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
+import { sshArgs } from "../../client/cluster/ssh/ssh-args";
+import { realSurroundings, type Surroundings } from "../../cli/new-project/surroundings";
+import { agentEnvironment } from "../../client/terraform/stack-agent";
 import { fromConda } from "../support/conda";
 import { freePort } from "../support/free-port";
 import { onTerminal } from "../support/on-terminal";
 import { describeTerraform, runProgram, type TerraformRun } from "../support/terraform";
-import { programFor } from "../tools/new-project/support";
-import { linkModules } from "../tools/simulation/rehearsal/small-project";
-import { accessTo, environmentFor, stepBundle } from "../tools/cluster-client/steps/support";
+import { programFor } from "../cli/new-project/support";
+import { linkModules } from "../simulation/rehearsal/small-project";
+import { accessTo, environmentFor, stepBundle } from "../client/cluster/steps/support";
 
 let mockHome = "";
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => mockHome }));

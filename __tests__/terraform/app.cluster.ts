@@ -6,10 +6,10 @@ import type { NodeRole } from "../../lib/mesos/node/node-files";
 import { AUTHORITY_KEY, NODE_SECRETS, type NodeSecret } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { applyLine } from "../../tools/terraform/apply-line";
-import { startRehearsal, type Rehearsal } from "../../tools/simulation/rehearsal";
-import type { Machine } from "../../tools/simulation/rehearsal/machine";
-import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
+import { applyLine } from "../../client/terraform/apply-line";
+import { startRehearsal, type Rehearsal } from "../../simulation/rehearsal";
+import type { Machine } from "../../simulation/rehearsal/machine";
+import { serviceStatus } from "../../simulation/rehearsal/service-status";
 import {
   describeTerraform,
   StackFolder,

@@ -8,7 +8,7 @@ import { changedSecret } from "../../lib/mesos/node/changed-secret";
 import { clusterSecret } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
-import { saveNewSecret, SECRETS_FILE } from "../../tools/commands/change-passwords/secrets-file";
+import { saveNewSecret, SECRETS_FILE } from "../../cli/commands/change-passwords/secrets-file";
 import { describeTerraform } from "../support/terraform";
 
 describeTerraform("a secret of change-passwords", () => {

@@ -10,8 +10,8 @@ import {
   TerraformVariable,
 } from "cdktf";
 import { HostCluster, MesosJob, MesosTask, RouteCertificate, TaskSecret } from "../../lib";
-import { summarize } from "../../tools/deploy/summary";
-import { readStack } from "../../tools/stacks/stack-files";
+import { summarize } from "../../cli/deploy/summary";
+import { readStack } from "../../client/stacks/stack-files";
 import {
   describeTerraform,
   type StackFolder,

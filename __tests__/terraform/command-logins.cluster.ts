@@ -5,12 +5,12 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { makeKeyPair } from "../../simulation/aws/account/key-pair";
 import { eventually } from "../rootfs/sandbox";
 import { fromConda } from "../support/conda";
 import { freePort } from "../support/free-port";
 
-const MODULES = join(__dirname, "../../tools/cluster-client/ssh");
+const MODULES = join(__dirname, "../../client/cluster/ssh");
 
 describe("the logins of a command, with a real sshd", () => {
   let [home, sshdPort, logins] = ["", 0, 0];

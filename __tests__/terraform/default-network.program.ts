@@ -6,7 +6,7 @@ import { Construct } from "constructs";
 import { keepDefaultNetwork } from "../../lib/mesos/cluster/live-cluster-rules/kept-default-network";
 import { MasterCount } from "../../lib/mesos/cluster/live-cluster-rules/master-count";
 import { testApp } from "../support/stacks";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);

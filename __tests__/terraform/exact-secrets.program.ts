@@ -5,9 +5,9 @@ import { Fn, LocalBackend, type LocalExecProvisioner, TerraformResource, Terrafo
 import { MesosTask, TaskSecret } from "../../lib";
 import type { StepInputs } from "../../lib/contracts/step-inputs";
 import { stepIn } from "../../lib/contracts/step-format";
-import { readStack } from "../../tools/stacks/stack-files";
-import { exactSecrets, refuseChangedSecrets } from "../../tools/terraform/exact-secrets";
-import { runTerraform } from "../../tools/terraform/run-terraform";
+import { readStack } from "../../client/stacks/stack-files";
+import { exactSecrets, refuseChangedSecrets } from "../../client/terraform/exact-secrets";
+import { runTerraform } from "../../client/terraform/run-terraform";
 import { importedCluster } from "../support/stacks";
 import {
   describeTerraform,

@@ -7,7 +7,7 @@ import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
 import { readNetwork } from "../../lib/app/settings/network-settings";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import type { NetworkAttributes } from "../../lib/network/imported-network";
-import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
+import { serviceStatus } from "../../simulation/rehearsal/service-status";
 import { describeTerraform, type Json, type TerraformRun } from "../support/terraform";
 import { setVariables } from "./app-project";
 import { rehearsedTerraform } from "./rehearsed-terraform";

@@ -9,8 +9,8 @@ import { TerraformStack } from "cdktf";
 
 import { MesosJob, MesosTask, TaskFile } from "../../lib";
 import { FILE_LIMITS } from "../../lib/mesos/workloads/task-properties/file-source";
-import { type Rehearsal, startRehearsal } from "../../tools/simulation/rehearsal";
-import type { Machine } from "../../tools/simulation/rehearsal/machine";
+import { type Rehearsal, startRehearsal } from "../../simulation/rehearsal";
+import type { Machine } from "../../simulation/rehearsal/machine";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 import { bash, startedTaskPid } from "./running-task";

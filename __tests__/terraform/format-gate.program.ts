@@ -5,13 +5,13 @@ import { App, LocalBackend, TerraformOutput, TerraformStack, Testing } from "cdk
 import { FORMAT, MIGRATION_VARIABLE } from "../../lib/contracts/format";
 import { formatGate, outputFormat, requireGate } from "../../lib/mesos/workloads/deployment/format-gate";
 import { TerraformData } from "../../lib/private/terraform-data";
-import { closedGates, type StoredState } from "../../tools/migration/gate";
-import { oldFormatMarks } from "../../tools/migration/old-commands-recover";
-import type { StackRunner } from "../../tools/terraform/stack-runner";
-import type { Template } from "../../tools/stacks/template";
+import { closedGates, type StoredState } from "../../cli/migration/gate";
+import { oldFormatMarks } from "../../cli/migration/old-commands-recover";
+import type { StackRunner } from "../../client/terraform/stack-runner";
+import type { Template } from "../../client/stacks/template";
 import { onTerminal } from "../support/on-terminal";
 import { testApp } from "../support/stacks";
-import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);

@@ -10,7 +10,7 @@ import { clusterSecret } from "../../lib/mesos/node/node-secrets";
 import { keyText } from "../../lib/mesos/ssh/key-text";
 import { sha256 } from "../../lib/private/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
-import { saveNewSecret } from "../../tools/commands/change-passwords/secrets-file";
+import { saveNewSecret } from "../../cli/commands/change-passwords/secrets-file";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
 describeTerraform("the secret of a cluster", () => {

@@ -6,7 +6,7 @@ import { TerraformStack } from "cdktf";
 import { onNode } from "../../lib/mesos/ssh/connection";
 import { resolveSshAccess } from "../../lib/mesos/ssh/ssh-access";
 import { TerraformData } from "../../lib/private/terraform-data";
-import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { makeKeyPair } from "../../simulation/aws/account/key-pair";
 import { describeTerraform } from "../support/terraform";
 import { LoopbackHosts, type LoopbackHost } from "./loopback-hosts";
 import { bash } from "./running-task";

@@ -6,10 +6,10 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
-import { startRehearsal, type Rehearsal } from "../../tools/simulation/rehearsal";
-import type { Machine } from "../../tools/simulation/rehearsal/machine";
-import { hostPath } from "../../tools/simulation/rehearsal/machine-path";
-import type { CloudHooks } from "../../tools/simulation/aws/provider";
+import { startRehearsal, type Rehearsal } from "../../simulation/rehearsal";
+import type { Machine } from "../../simulation/rehearsal/machine";
+import { hostPath } from "../../simulation/rehearsal/machine-path";
+import type { CloudHooks } from "../../simulation/aws/provider";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 import { bash } from "./running-task";

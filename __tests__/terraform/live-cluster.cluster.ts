@@ -10,9 +10,9 @@ import {
   type NetworkProps,
   WeaveNetwork,
 } from "../../lib";
-import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { stopInstance } from "../../tools/simulation/aws/provider";
-import { outdatedMachines, targetsBesideSubnets } from "../../tools/cluster-client/machines/outdated";
+import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { stopInstance } from "../../simulation/aws/provider";
+import { outdatedMachines, targetsBesideSubnets } from "../../client/cluster/machines/outdated";
 import {
   describeTerraform,
   type Json,

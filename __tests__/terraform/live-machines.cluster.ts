@@ -8,8 +8,8 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { MesosCluster, Network } from "../../lib";
-import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { type CloudObject, startInstance, stopInstance } from "../../tools/simulation/aws/provider";
+import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { type CloudObject, startInstance, stopInstance } from "../../simulation/aws/provider";
 import { simulatedAwsCli } from "../support/aws-cli";
 import {
   describeTerraform,

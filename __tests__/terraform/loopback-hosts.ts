@@ -6,11 +6,11 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosCluster, type MesosClusterAttributes } from "../../lib";
-import { type Rehearsal, startRehearsal } from "../../tools/simulation/rehearsal";
-import type { Machine } from "../../tools/simulation/rehearsal/machine";
-import type { UserDataFile } from "../../tools/stacks/user-data";
+import { type Rehearsal, startRehearsal } from "../../simulation/rehearsal";
+import type { Machine } from "../../simulation/rehearsal/machine";
+import type { UserDataFile } from "../../client/stacks/user-data";
 import { type TerraformProject, terraformProject } from "../support/terraform";
-import { nodeFiles } from "../tools/simulation/rehearsal/node-files";
+import { nodeFiles } from "../simulation/rehearsal/node-files";
 
 /** An address to which no connection finds a way. */
 export const NOWHERE = "127.255.255.255";

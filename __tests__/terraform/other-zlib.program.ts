@@ -7,8 +7,8 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformOutput, TerraformResource, TerraformStack } from "cdktf";
 
 import { MesosCluster, Monitoring, Network } from "../../lib";
-import { outdatedMachines } from "../../tools/cluster-client/machines/outdated";
-import { outdatedGroups } from "../../tools/cluster-client/machines/scaling-groups";
+import { outdatedMachines } from "../../client/cluster/machines/outdated";
+import { outdatedGroups } from "../../client/cluster/machines/scaling-groups";
 import { definitionsOf } from "../support/connecting";
 import { importedCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";

@@ -3,8 +3,8 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { MesosCluster, Network } from "../../lib";
-import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { isTooMuch, masterLosses, readPlan, refusal } from "../../tools/inspect/plan-guard";
+import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { isTooMuch, masterLosses, readPlan, refusal } from "../../cli/inspect/plan-guard";
 import {
   describeTerraform,
   type StackFolder,

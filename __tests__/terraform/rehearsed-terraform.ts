@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { type Rehearsal, startRehearsal } from "../../tools/simulation/rehearsal";
+import { type Rehearsal, startRehearsal } from "../../simulation/rehearsal";
 import { type TerraformProject, terraformProject } from "../support/terraform";
 
 /** A project for Terraform, and the simulated machines that it creates. */

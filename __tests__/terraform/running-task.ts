@@ -1,4 +1,4 @@
-import type { Machine } from "../../tools/simulation/rehearsal/machine";
+import type { Machine } from "../../simulation/rehearsal/machine";
 
 /** The definition of a service's first copy, as a launcher keeps it. */
 export async function definition(machine: Machine, service: string) {

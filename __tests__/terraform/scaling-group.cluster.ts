@@ -7,7 +7,7 @@ import { Network } from "../../lib";
 import { NodeInstanceProfile } from "../../lib/mesos/cluster/aws/instance-profile";
 import { ScalingGroup } from "../../lib/mesos/cluster/aws/scaling-group";
 import { outdatedMachines } from "../../lib/mesos/cluster/live-cluster-rules/outdated-machines";
-import { outdatedGroups } from "../../tools/cluster-client/machines/scaling-groups";
+import { outdatedGroups } from "../../client/cluster/machines/scaling-groups";
 import {
   describeTerraform,
   type StackFolder,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 
 import { MesosTask, type MesosTaskProps } from "../../lib";
-import { within } from "../../tools/simulation/lab/within";
+import { within } from "../../simulation/lab/within";
 import { describeTerraform, type StackFolder } from "../support/terraform";
 import { killedApply } from "./killed-apply";
 import {

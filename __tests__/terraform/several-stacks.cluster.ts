@@ -6,7 +6,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, LocalBackend, type TerraformResource, TerraformStack } from "cdktf";
 
 import { LoadBalancer, MesosCluster, MesosTask, NatGateways, Network } from "../../lib";
-import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
+import { serviceStatus } from "../../simulation/rehearsal/service-status";
 import { describeTerraform, runProgram } from "../support/terraform";
 import { rehearsedTerraform } from "./rehearsed-terraform";
 

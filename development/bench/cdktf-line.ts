@@ -1,5 +1,5 @@
-import { printable } from "../../tools/terminal/printable";
-import { type ApplyLine, applyLine } from "../../tools/terraform/apply-line";
+import { printable } from "../../client/terminal/printable";
+import { type ApplyLine, applyLine } from "../../client/terraform/apply-line";
 
 /** A line about a resource, which is named by the path of its construct, or else by its address; or the end of an apply. */
 export type CdktfLine = (ApplyLine & { readonly resource: string }) | { readonly kind: "applied" };

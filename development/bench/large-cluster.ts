@@ -1,14 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { sha256 } from "../../lib/private/hash";
-import {
-  type Agent,
-  emptyCluster,
-  type Framework,
-  type Status,
-} from "../../tools/simulation/mesos/cluster-state";
-import { stateJson } from "../../tools/simulation/mesos/http/state-json";
-import { parseResources } from "../../tools/simulation/mesos/resources";
-import type { TaskInfo } from "../../tools/simulation/mesos/task-info";
+import { type Agent, emptyCluster, type Framework, type Status } from "../../simulation/mesos/cluster-state";
+import { stateJson } from "../../simulation/mesos/http/state-json";
+import { parseResources } from "../../simulation/mesos/resources";
+import type { TaskInfo } from "../../simulation/mesos/task-info";
 
 /** The number of agents, of tasks and of routes. */
 export const SIZE = 1000;

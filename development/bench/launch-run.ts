@@ -3,10 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { cdktfLine } from "./cdktf-line";
-import {
-  type RehearsedProject,
-  startRehearsedProject,
-} from "../../tools/simulation/rehearsal/rehearsed-project";
+import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
 import { cdktf } from "../../__tests__/drills/cdktf-command";
 import { unchangedParts } from "./unchanged";
 import { lastStack, type LogEntry, serviceSeconds } from "./launch-log";
@@ -129,7 +126,7 @@ function declareTasks(directory: string, count: number): void {
 
 /** Changes how long the launcher watches a service that has started. */
 function waitFor(directory: string, seconds: number): void {
-  const file = join(directory, "launcher/model/periods.ts");
+  const file = join(directory, "machines/launcher/model/periods.ts");
   const code = readFileSync(file, "utf8");
   const changed = code.replace(/\b(STABLE_SEC|CHECKED_SEC): \d+/g, `$1: ${seconds}`);
   if (changed === code) throw new Error(`${file} must hold STABLE_SEC and CHECKED_SEC`);

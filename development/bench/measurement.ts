@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { outputOf } from "../../tools/simulation/project/command-run";
-import { environmentOfApp } from "../../tools/stacks/synthesize";
+import { outputOf } from "../../simulation/project/command-run";
+import { environmentOfApp } from "../../client/stacks/synthesize";
 
 /** Cost of one run of a process. */
 export interface Measurement {

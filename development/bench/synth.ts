@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { stageProject } from "../../tools/simulation/project/staged-project";
-import { outputFolder } from "../../tools/stacks/stack-files";
+import { stageProject } from "../../simulation/project/staged-project";
+import { outputFolder } from "../../client/stacks/stack-files";
 import { compare } from "./comparison";
 import type { Findings } from "./goal";
 import { measure, type Program } from "./measurement";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
+import type { RehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
 
 /** Duration of each part of a deploy that changes nothing, in seconds. */
 export interface UnchangedParts {

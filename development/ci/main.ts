@@ -1,7 +1,7 @@
 /** The program behind `.ci/run`. */
 import { spawnSync } from "node:child_process";
 import { availableParallelism, constants } from "node:os";
-import { provideTerraform } from "../../tools/terraform/provide-terraform";
+import { provideTerraform } from "../../client/terraform/provide-terraform";
 import { runCi } from "./command";
 import { numberFrom } from "./settings";
 import { STAGE_SECONDS } from "./stage";

@@ -7,7 +7,7 @@ const OFFLINE = "development/real-provider/bin/offline";
 
 /** The oldest Node and Terraform that are supported. The trial `cdktn` has the newest. */
 const OLDEST_VERSIONS =
-  "node=$(bash .ci/cached node 20.9.0) && terraform=$(bash tools/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
+  "node=$(bash .ci/cached node 20.9.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
 const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | grep '^HAProxy version 3' && restic version &&`;
 
 /** Tests without a cluster that take too long for the gate. */
@@ -24,19 +24,19 @@ const THOROUGH = [
   "rootfs/install-node.program.ts",
   "rootfs/node-status.program.ts",
   "rootfs/router/certificates.program.ts",
-  "tools/cluster-client/steps/logins.program.ts",
+  "client/cluster/steps/logins.program.ts",
   "rootfs/signatures.program.ts",
   "terraform/other-zlib.program.ts",
-  "tools/cluster-client/state-copy/copies.program.ts",
-  "tools/commands/backups/whole-backups.program.ts",
-  "tools/commands/several-services.program.ts",
-  "tools/deploy/edits/edits.program.ts",
-  "tools/deploy/move-states.program.ts",
-  "tools/deploy/removed-stacks.program.ts",
-  "tools/deploy/same-folder.program.ts",
-  "tools/deploy/signals.program.ts",
-  "tools/inspect/draw/many-agents.program.ts",
-  "tools/inspect/reach/contract.program.ts",
+  "client/cluster/state-copy/copies.program.ts",
+  "cli/commands/backups/whole-backups.program.ts",
+  "cli/commands/several-services.program.ts",
+  "cli/deploy/edits/edits.program.ts",
+  "cli/deploy/move-states.program.ts",
+  "cli/deploy/removed-stacks.program.ts",
+  "cli/deploy/same-folder.program.ts",
+  "cli/deploy/signals.program.ts",
+  "cli/inspect/draw/many-agents.program.ts",
+  "cli/inspect/reach/contract.program.ts",
 ];
 
 /** One cluster on AWS and one of hosts keep Debian's jq, which is slow to start. */
@@ -110,7 +110,7 @@ export const STAGES: readonly Stage[] = [
         name: "programs",
         weight: 1,
         atOnce: 4,
-        files: ["**/*.program.ts", "!tools/simulation/**/*", ...THOROUGH.map((file) => `!${file}`)],
+        files: ["**/*.program.ts", "!simulation/**/*", ...THOROUGH.map((file) => `!${file}`)],
       },
     ],
   },
@@ -202,7 +202,7 @@ export const STAGES: readonly Stage[] = [
         ],
       },
       { ...clusters("guide", 1, ["cycle/guide.cluster.ts"]), prefix: `${OLDEST_VERSIONS} ${NEWEST_JQ}` },
-      clusters("commands", 1, ["tools/**/*.cluster.ts", "!tools/simulation/**/*"]),
+      clusters("commands", 1, ["cli/**/*.cluster.ts", "client/**/*.cluster.ts"]),
       { name: "start", weight: 1, commands: [`${NEWEST_JQ} npm start`] },
     ],
   },
@@ -211,10 +211,10 @@ export const STAGES: readonly Stage[] = [
     tier: "clusters",
     proves: "the simulators and the lab behave as recorded, and Debian 13's HAProxy, restic and apt work",
     steps: [
-      clusters("simulated-clusters", 3, ["tools/simulation/**/*.cluster.ts", "!tools/simulation/lab/**/*"]),
-      { name: "stand-ins", weight: 1, files: ["tools/simulation/lab/programs/**/*.cluster.ts"] },
-      { name: "booted-machines", weight: 1, files: ["tools/simulation/lab/*.cluster.ts"] },
-      { name: "simulated-machines", weight: 1, atOnce: 3, files: ["tools/simulation/**/*.program.ts"] },
+      clusters("simulated-clusters", 3, ["simulation/**/*.cluster.ts", "!simulation/lab/**/*"]),
+      { name: "stand-ins", weight: 1, files: ["simulation/lab/programs/**/*.cluster.ts"] },
+      { name: "booted-machines", weight: 1, files: ["simulation/lab/*.cluster.ts"] },
+      { name: "simulated-machines", weight: 1, atOnce: 3, files: ["simulation/**/*.program.ts"] },
       {
         name: "debian-13",
         weight: 1,
@@ -223,7 +223,7 @@ export const STAGES: readonly Stage[] = [
           "rootfs/router/*.program.ts",
           "rootfs/back-up-volume.program.ts",
           "rootfs/signatures.program.ts",
-          "tools/commands/backups/*.program.ts",
+          "cli/commands/backups/*.program.ts",
         ],
         prefix: DEBIAN_13,
         repeats: true,

@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { build, cacheDirectory, keyOf } from "../../tools/simulation/lab/cache";
-import { RESOLVER } from "../../tools/simulation/lab/cloud-init-seed";
-import { removeGroups } from "../../tools/simulation/lab/control-groups";
-import { LabNamespace } from "../../tools/simulation/lab/lab-namespace";
-import { NameServer } from "../../tools/simulation/lab/name-server";
-import { within } from "../../tools/simulation/lab/within";
-import { type CommandRun, outputOf } from "../../tools/simulation/project/command-run";
+import { build, cacheDirectory, keyOf } from "../../simulation/lab/cache";
+import { RESOLVER } from "../../simulation/lab/cloud-init-seed";
+import { removeGroups } from "../../simulation/lab/control-groups";
+import { LabNamespace } from "../../simulation/lab/lab-namespace";
+import { NameServer } from "../../simulation/lab/name-server";
+import { within } from "../../simulation/lab/within";
+import { type CommandRun, outputOf } from "../../simulation/project/command-run";
 
 /** From the folder of the lab. */
 const INSTALL = "../../../development/docker/bin/install-engine";

@@ -1,8 +1,8 @@
 // @ts-check
 // Prepares a clone for `npm start` and `npm test`: main.js [--namespaces] [PROGRAM…], with the programs that are needed besides those of
 // a rehearsal. JavaScript, because it runs before any package is installed.
-const { requireNamespaces } = require("../../tools/system/namespaces");
-const { provideSystemPrograms } = require("../../tools/system/programs");
+const { requireNamespaces } = require("../../client/system/namespaces");
+const { provideSystemPrograms } = require("../../client/system/programs");
 const { providePackages } = require("./packages");
 
 /** @returns {void} */

@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { promisify } from "node:util";
-import { isOnHost, type Member } from "../../launcher/protection/members";
-import type { Policy } from "../../launcher/protection/policies";
-import { AGENTS, MEMBERS, POLICIES } from "../../launcher/protection/tables";
+import { isOnHost, type Member } from "../../machines/launcher/protection/members";
+import type { Policy } from "../../machines/launcher/protection/policies";
+import { AGENTS, MEMBERS, POLICIES } from "../../machines/launcher/protection/tables";
 import { programText } from "../../lib/machine/programs";
 import { FEED_PORT } from "../../lib/contracts/ports";
-import { within } from "../../tools/simulation/lab/within";
+import { within } from "../../simulation/lab/within";
 import { LoopbackFeed, WEAVE_SECRET } from "./loopback-feed";
 
 export const AGENT = "10.0.0.5";

@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { Broadcast } from "../../launcher/feed/broadcast";
-import { FeedServer } from "../../launcher/feed/server";
-import { pathsOf } from "../../launcher/model/paths";
-import { DEFAULT_PERIODS } from "../../launcher/model/periods";
-import { nodeClock } from "../../launcher/system/node-clock";
-import { nodeDisk } from "../../launcher/system/node-disk";
-import { nodeNetwork } from "../../launcher/system/node-network";
-import type { Clock, Network } from "../../launcher/system/ports";
+import { Broadcast } from "../../machines/launcher/feed/broadcast";
+import { FeedServer } from "../../machines/launcher/feed/server";
+import { pathsOf } from "../../machines/launcher/model/paths";
+import { DEFAULT_PERIODS } from "../../machines/launcher/model/periods";
+import { nodeClock } from "../../machines/launcher/system/node-clock";
+import { nodeDisk } from "../../machines/launcher/system/node-disk";
+import { nodeNetwork } from "../../machines/launcher/system/node-network";
+import type { Clock, Network } from "../../machines/launcher/system/ports";
 
 export const WEAVE_SECRET = 'WEAVE_PASSWORD="only-for-a-test"\n';
 

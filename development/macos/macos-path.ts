@@ -1,7 +1,7 @@
 /** Lets tests on Linux run our commands with only the programs that a user has on macOS. */
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { isProgram, pathFolders } from "../../tools/system/programs";
+import { isProgram, pathFolders } from "../../client/system/programs";
 
 /** macOS has these in a version from BSD, so `bsd-program` checks their options. */
 const FROM_BSD = `

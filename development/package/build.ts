@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { addCommands, stageLibrary } from "../../tools/new-project/stage";
+import { addCommands, stageLibrary } from "../../cli/new-project/stage";
 import { command } from "./command";
 import { buildWheel } from "./python";
 import { compileSamples, generateSourceCode } from "./source-code";

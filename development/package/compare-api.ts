@@ -1,8 +1,8 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { readJson } from "../../tools/new-project/json-file";
-import { DOCUMENTS, stageLibrary } from "../../tools/new-project/stage";
-import { cacheFolder } from "../../tools/system/programs";
+import { readJson } from "../../cli/new-project/json-file";
+import { DOCUMENTS, stageLibrary } from "../../cli/new-project/stage";
+import { cacheFolder } from "../../client/system/programs";
 import { command } from "./command";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "./extract-commit";
 import { compileLibrary } from "./compile-library";

@@ -16,8 +16,8 @@ export const DOCUMENTED_RELEASE = "62b1d828";
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;
 
-/** The folders with the programs of machines, which only later releases have. */
-export const PROGRAMS = ["launcher", "agent"] as const;
+/** The folders with the programs of machines, provisioners and commands, of which each release has some or none. */
+export const PROGRAMS = ["launcher", "agent", "machines", "client", "cli", "simulation"] as const;
 
 /**
  * Writes the app of a release, by default the first one, into a folder, ready for `cdktf`, with the packages of this clone.
@@ -30,10 +30,15 @@ export function checkOutRelease(
   release = FIRST_RELEASE,
   others: readonly string[] = [],
 ): void {
-  const exists = (path: string): boolean =>
-    spawnSync("git", ["-C", REPOSITORY, "cat-file", "-e", `${release}:${path}`]).status === 0;
-  extractCommit(REPOSITORY, release, [...APP, ...[...PROGRAMS, ...others].filter(exists)], directory);
+  extractCommit(REPOSITORY, release, [...APP, ...presentIn(release, [...PROGRAMS, ...others])], directory);
   symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
+}
+
+/** Those of the paths that a commit has. */
+export function presentIn(commit: string, paths: readonly string[]): string[] {
+  return paths.filter(
+    (path) => spawnSync("git", ["-C", REPOSITORY, "cat-file", "-e", `${commit}:${path}`]).status === 0,
+  );
 }
 
 /**

@@ -7,7 +7,7 @@
  */
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { addCommands, stageLibrary } from "../../tools/new-project/stage";
+import { addCommands, COMMAND_FOLDERS, stageLibrary } from "../../cli/new-project/stage";
 import { compileLibrary } from "./compile-library";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -19,7 +19,7 @@ const library = join(REPOSITORY, "dist/package");
 stageLibrary(REPOSITORY, library);
 compileLibrary(library);
 addCommands(REPOSITORY, library);
-for (const name of ["lib", "tools", ".jsii", "package.json"]) {
+for (const name of ["lib", ...COMMAND_FOLDERS, ".jsii", "package.json"]) {
   rmSync(join(REPOSITORY, name), { recursive: true, force: true });
   cpSync(join(library, name), join(REPOSITORY, name), { recursive: true });
 }

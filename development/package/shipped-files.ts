@@ -1,5 +1,6 @@
 import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { COMMAND_FOLDERS } from "../../cli/new-project/stage";
 import { readManifest } from "./manifest";
 
 /**
@@ -19,7 +20,7 @@ export function checkScripts(source: string, installed: string): void {
 export function checkInstalled(repository: string, project: string): void {
   const installed = join(project, "node_modules/cdktf-mesos");
   checkScripts(join(repository, "lib"), join(installed, "lib"));
-  checkWhole(join(repository, "tools"), join(installed, "tools"));
+  for (const folder of COMMAND_FOLDERS) checkWhole(join(repository, folder), join(installed, folder));
   for (const name of Object.keys(readManifest(repository).bin ?? {}))
     accessSync(join(project, "node_modules/.bin", name), constants.X_OK);
   accessSync(join(installed, "lib/mesos/launcher/launcher.js"));

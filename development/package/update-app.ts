@@ -1,6 +1,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { APP, PROGRAMS } from "./extract-commit";
+import { COMMAND_FOLDERS } from "../../cli/new-project/stage";
+import { APP } from "./extract-commit";
 
 const REPOSITORY = join(__dirname, "../..");
 
@@ -8,8 +9,7 @@ const REPOSITORY = join(__dirname, "../..");
 export function updateApp(directory: string): void {
   const settings = join(directory, "cdktf.json");
   const { context } = readJson(settings);
-  // The steps that provisioners run are bundled from `tools`.
-  for (const entry of [...APP, ...PROGRAMS, "tools"]) {
+  for (const entry of [...APP, "machines", ...COMMAND_FOLDERS]) {
     rmSync(join(directory, entry), { recursive: true, force: true });
     cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
   }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { chromium } from "playwright-core";
 import { AGENTS, ClusterModel, MASTERS } from "../../__tests__/monitoring/cluster-model";
 import { PrometheusServer } from "../../__tests__/monitoring/prometheus-server";
-import { findOriginal } from "../../tools/terminal/find-program";
+import { findOriginal } from "../../client/terminal/find-program";
 
 /** The shortest range of the page's charts. Prometheus must run that long to fill them. */
 const RANGE_MINUTES = 15;

@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { requirePrograms } from "../../tools/simulation/rehearsal/needed-programs";
-import { startRehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
-import { makeRehearsalDirectory } from "../../tools/simulation/rehearsal/run-directory";
-import { openFront } from "../../tools/simulation/rehearsal/front";
-import { urlEnvironment } from "../../tools/terminal/cluster-url";
+import { requirePrograms } from "../../simulation/rehearsal/needed-programs";
+import { startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
+import { makeRehearsalDirectory } from "../../simulation/rehearsal/run-directory";
+import { openFront } from "../../simulation/rehearsal/front";
+import { urlEnvironment } from "../../client/terminal/cluster-url";
 import { record, saveAnimation, saveStill } from "./terminal";
 
 const REPOSITORY = join(__dirname, "../..");

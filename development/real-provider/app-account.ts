@@ -1,6 +1,6 @@
-import { existingNetwork } from "../../tools/simulation/aws/moto/existing-network";
-import type { Moto } from "../../tools/simulation/aws/moto/moto";
-import type { Template } from "../../tools/stacks/template";
+import { existingNetwork } from "../../simulation/aws/moto/existing-network";
+import type { Moto } from "../../simulation/aws/moto/moto";
+import type { Template } from "../../client/stacks/template";
 
 /** The domain and its certificate, which the stacks of `synthesize.ts` refer to but do not create. */
 const ZONE = "Z0123456789ABC";

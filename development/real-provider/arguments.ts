@@ -1,7 +1,7 @@
-import type { Limits } from "../../tools/simulation/aws/provider/limits";
-import type { Block, ValueType } from "../../tools/simulation/aws/provider/schema";
-import { isFields } from "../../tools/simulation/aws/provider/value";
-import type { Fields, Value } from "../../tools/simulation/aws/provider/value";
+import type { Limits } from "../../simulation/aws/provider/limits";
+import type { Block, ValueType } from "../../simulation/aws/provider/schema";
+import { isFields } from "../../simulation/aws/provider/value";
+import type { Fields, Value } from "../../simulation/aws/provider/value";
 
 /** An argument of a type, which may be in blocks. */
 export interface Argument {

@@ -1,8 +1,8 @@
-import type { Combination } from "../../tools/simulation/aws/provider/combination";
-import type { Limits } from "../../tools/simulation/aws/provider/limits";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
-import { isAbsent, valuesAt } from "../../tools/simulation/aws/provider/value";
-import type { Fields, Value } from "../../tools/simulation/aws/provider/value";
+import type { Combination } from "../../simulation/aws/provider/combination";
+import type { Limits } from "../../simulation/aws/provider/limits";
+import type { Block } from "../../simulation/aws/provider/schema";
+import { isAbsent, valuesAt } from "../../simulation/aws/provider/value";
+import type { Fields, Value } from "../../simulation/aws/provider/value";
 import { type Argument, argumentsOf, samplesOf, withValue } from "./arguments";
 import {
   type AskedAws,

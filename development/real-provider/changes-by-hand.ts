@@ -1,4 +1,4 @@
-import type { Moto } from "../../tools/simulation/aws/moto/moto";
+import type { Moto } from "../../simulation/aws/moto/moto";
 
 /** A resource in a Terraform state. */
 export interface StateResource {

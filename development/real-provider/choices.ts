@@ -1,6 +1,6 @@
-import type { Combination } from "../../tools/simulation/aws/provider/combination";
-import { isAbsent } from "../../tools/simulation/aws/provider/value";
-import type { Fields } from "../../tools/simulation/aws/provider/value";
+import type { Combination } from "../../simulation/aws/provider/combination";
+import { isAbsent } from "../../simulation/aws/provider/value";
+import type { Fields } from "../../simulation/aws/provider/value";
 import { withValue } from "./arguments";
 import type { AskedType } from "./asked-type";
 

@@ -1,6 +1,6 @@
-import type { Limits } from "../../tools/simulation/aws/provider/limits";
-import { recordedRules } from "../../tools/simulation/aws/provider/recorded-rules";
-import type { Fields } from "../../tools/simulation/aws/provider/value";
+import type { Limits } from "../../simulation/aws/provider/limits";
+import { recordedRules } from "../../simulation/aws/provider/recorded-rules";
+import type { Fields } from "../../simulation/aws/provider/value";
 import { type AskedAws, createdObject, type Verdict, verdictOnChange } from "./asked-aws";
 import { type SingleChange, singleChanges } from "./single-changes";
 import type { SynthesizedResource } from "./synthesized";

@@ -1,4 +1,4 @@
-import type { Moto } from "../../tools/simulation/aws/moto/moto";
+import type { Moto } from "../../simulation/aws/moto/moto";
 
 /** Calls that list what stacks create, by service, with the version of its API. */
 const LISTS: readonly (readonly [service: string, version: string, actions: readonly string[]])[] = [

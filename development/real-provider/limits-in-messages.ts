@@ -1,4 +1,4 @@
-import type { Limits, Range } from "../../tools/simulation/aws/provider/limits";
+import type { Limits, Range } from "../../simulation/aws/provider/limits";
 
 const number = (text: string | undefined): number | null => (text === undefined ? null : Number(text));
 

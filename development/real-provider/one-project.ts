@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readStack } from "../../tools/stacks/stack-files";
-import type { Block, Template } from "../../tools/stacks/template";
+import { readStack } from "../../client/stacks/stack-files";
+import type { Block, Template } from "../../client/stacks/template";
 
 /**
  * Writes a Terraform project with a module for each stack. A run of all of them takes little longer than a run of one, because the

@@ -1,7 +1,7 @@
-import type { Block, NestedBlock, ValueType } from "../../tools/simulation/aws/provider/schema";
-import { conform, isFields } from "../../tools/simulation/aws/provider/value";
-import type { Fields } from "../../tools/simulation/aws/provider/value";
-import { decodeValue, type DynamicValue, encodeValue } from "../../tools/simulation/aws/provider/wire-value";
+import type { Block, NestedBlock, ValueType } from "../../simulation/aws/provider/schema";
+import { conform, isFields } from "../../simulation/aws/provider/value";
+import type { Fields } from "../../simulation/aws/provider/value";
+import { decodeValue, type DynamicValue, encodeValue } from "../../simulation/aws/provider/wire-value";
 import { type AskedAws, blockOf, type Kind, type ObjectPlan, type Refusal } from "./asked-aws";
 import { type ProviderClient, startProvider } from "./provider-client";
 

@@ -1,6 +1,6 @@
-import type { Combination } from "../../tools/simulation/aws/provider/combination";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
-import type { Fields } from "../../tools/simulation/aws/provider/value";
+import type { Combination } from "../../simulation/aws/provider/combination";
+import type { Block } from "../../simulation/aws/provider/schema";
+import type { Fields } from "../../simulation/aws/provider/value";
 import { type Argument, samplesOf, topOf, withPart, withValue } from "./arguments";
 import type { AskedAws, Kind } from "./asked-aws";
 import { typedConfig } from "./typed-config";

@@ -1,5 +1,5 @@
-import type { Limits } from "../../tools/simulation/aws/provider/limits";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
+import type { Limits } from "../../simulation/aws/provider/limits";
+import type { Block } from "../../simulation/aws/provider/schema";
 import { type Argument, elementOf, withValue } from "./arguments";
 import type { AskedAws, Kind } from "./asked-aws";
 import { limitsIn } from "./limits-in-messages";

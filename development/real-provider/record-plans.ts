@@ -1,14 +1,14 @@
-import type { Condition } from "../../tools/simulation/aws/provider/combination";
-import type { RecordedRules } from "../../tools/simulation/aws/provider/recorded-rules";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
-import { instancesOf, isAbsent, isKnown } from "../../tools/simulation/aws/provider/value";
-import type { Fields, KnownValue, Value } from "../../tools/simulation/aws/provider/value";
+import type { Condition } from "../../simulation/aws/provider/combination";
+import type { RecordedRules } from "../../simulation/aws/provider/recorded-rules";
+import type { Block } from "../../simulation/aws/provider/schema";
+import { instancesOf, isAbsent, isKnown } from "../../simulation/aws/provider/value";
+import type { Fields, KnownValue, Value } from "../../simulation/aws/provider/value";
 import { type Argument, elementOf, OF_ALL_TYPES, topOf, withValue } from "./arguments";
 import type { AskedType } from "./asked-type";
 import { type Choice, choicesOf } from "./choices";
 import { typedConfig } from "./typed-config";
 
-/** Arguments whose effect depends on the existing object. `tools/simulation/aws/provider/aws` has rules for them. */
+/** Arguments whose effect depends on the existing object. `simulation/aws/provider/aws` has rules for them. */
 const DEPENDING = ["private_ips"];
 
 /**

@@ -1,5 +1,5 @@
-import type { RecordedRules } from "../../tools/simulation/aws/provider/recorded-rules";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
+import type { RecordedRules } from "../../simulation/aws/provider/recorded-rules";
+import type { Block } from "../../simulation/aws/provider/schema";
 import { argumentsOf } from "./arguments";
 import { type AskedAws, blockOf, type Kind } from "./asked-aws";
 import { AskedType } from "./asked-type";

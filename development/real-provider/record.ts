@@ -1,15 +1,15 @@
 /** Records the rules of the real AWS provider for the simulated one: `npm run rules`, or `npm run rules -- aws_lb` for some types. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { AWS_RULES } from "../../tools/simulation/aws/provider/aws/aws-provider";
-import { DATA_SOURCES } from "../../tools/simulation/aws/provider/aws/data-sources";
-import { Bindings } from "../../tools/simulation/aws/provider/bindings";
-import { deriveSchema } from "../../tools/simulation/aws/provider/derive-schema";
+import { AWS_RULES } from "../../simulation/aws/provider/aws/aws-provider";
+import { DATA_SOURCES } from "../../simulation/aws/provider/aws/data-sources";
+import { Bindings } from "../../simulation/aws/provider/bindings";
+import { deriveSchema } from "../../simulation/aws/provider/derive-schema";
 import {
   RECORDED_FILE,
   type RecordedRules,
   recordedRules,
-} from "../../tools/simulation/aws/provider/recorded-rules";
+} from "../../simulation/aws/provider/recorded-rules";
 import type { Kind } from "./asked-aws";
 import { providerProgram, REQUIRED_VERSION } from "./installed";
 import { RealAws } from "./real-aws";

@@ -1,4 +1,4 @@
-import type { RecordedTypes } from "../../tools/simulation/aws/provider/recorded-rules";
+import type { RecordedTypes } from "../../simulation/aws/provider/recorded-rules";
 
 /** Depth of the JSON at which a value has a line of its own: below a type, its kind of rules and an argument. */
 const DEPTH = 4;

@@ -1,12 +1,12 @@
 import { join } from "node:path";
-import { awsProvider } from "../../tools/simulation/aws/provider/aws/aws-provider";
-import { Bindings } from "../../tools/simulation/aws/provider/bindings";
-import { planChange } from "../../tools/simulation/aws/provider/plan";
-import type { Change } from "../../tools/simulation/aws/provider/rules";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
-import { Schemas } from "../../tools/simulation/aws/provider/schemas";
-import { validateConfig } from "../../tools/simulation/aws/provider/validate";
-import type { Fields } from "../../tools/simulation/aws/provider/value";
+import { awsProvider } from "../../simulation/aws/provider/aws/aws-provider";
+import { Bindings } from "../../simulation/aws/provider/bindings";
+import { planChange } from "../../simulation/aws/provider/plan";
+import type { Change } from "../../simulation/aws/provider/rules";
+import type { Block } from "../../simulation/aws/provider/schema";
+import { Schemas } from "../../simulation/aws/provider/schemas";
+import { validateConfig } from "../../simulation/aws/provider/validate";
+import type { Fields } from "../../simulation/aws/provider/value";
 import type { AskedAws, Kind, ObjectPlan, Refusal } from "./asked-aws";
 
 const SETTINGS = { region: "eu-west-1", defaultTags: null };

@@ -1,7 +1,7 @@
-import { type Block as Arguments, allResourcesOf, type Template } from "../../tools/stacks/template";
-import type { Block } from "../../tools/simulation/aws/provider/schema";
-import { isFields, isList } from "../../tools/simulation/aws/provider/value";
-import type { Fields, Value } from "../../tools/simulation/aws/provider/value";
+import { type Block as Arguments, allResourcesOf, type Template } from "../../client/stacks/template";
+import type { Block } from "../../simulation/aws/provider/schema";
+import { isFields, isList } from "../../simulation/aws/provider/value";
+import type { Fields, Value } from "../../simulation/aws/provider/value";
 import { typedConfig } from "./typed-config";
 
 /** Arguments of every resource that Terraform keeps to itself. */

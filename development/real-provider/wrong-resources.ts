@@ -1,4 +1,4 @@
-import type { Fields } from "../../tools/simulation/aws/provider/value";
+import type { Fields } from "../../simulation/aws/provider/value";
 import type { Kind } from "./asked-aws";
 
 /** A resource or data source that is wrong, or looks so. */

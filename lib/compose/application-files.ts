@@ -67,7 +67,7 @@ export function variablesIn({ variables }: Findings): Map<string, VariableUse> {
   );
 }
 
-/** The services of other profiles that the command `run` needs of an application; see `tools/deploy/other-profiles.ts`. */
+/** The services of other profiles that the command `run` needs of an application; see `cli/deploy/other-profiles.ts`. */
 export function addedServices(application: string): string[] {
   const words = ownEnvironment().SYNTH_ADDED_SERVICES?.split(" ") ?? [];
   return words.flatMap((word) =>

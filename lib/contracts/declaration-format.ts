@@ -16,7 +16,7 @@ export interface Declaration {
   /** Whether it was stopped by hand. */
   readonly isPaused: boolean;
   readonly policy?: Policy;
-  /** The stacks that have a claim on it; see `launcher/commands/owners.ts`. */
+  /** The stacks that have a claim on it; see `machines/launcher/commands/owners.ts`. */
   readonly owners?: readonly {
     readonly id: string;
     readonly stack: string;

@@ -1,4 +1,4 @@
-/** The version of all that a cluster stores: in its states, on its masters and on its agents. `tools/migration` raises an older one. */
+/** The version of all that a cluster stores: in its states, on its masters and on its agents. `cli/migration` raises an older one. */
 export const FORMAT = 7;
 
 /** The resource that an agent offers if it has this format. Tasks ask for a sliver of it, so no other agent gets them. */

@@ -1,4 +1,4 @@
-/** The steps that provisioners run where Terraform runs, with their inputs. `tools/cluster-client/steps` has their code. */
+/** The steps that provisioners run where Terraform runs, with their inputs. `client/cluster/steps` has their code. */
 import type { DeployStepInputs, MountedUploads } from "./deploy-steps";
 import type { EcrRepository, ImageBuild } from "./image-build";
 import type { DeclaredAccess, StepAccess } from "./step-access";

@@ -1,4 +1,4 @@
-/** The description of an upload that a synth writes, and that the program in `agent/uploads` reads at both ends. */
+/** The description of an upload that a synth writes, and that the program in `machines/agent/uploads` reads at both ends. */
 
 /** The state of a path: `folder`, `link:TARGET`, `file:SIZE:SHA256`, or `program:SIZE:SHA256` for an executable file. */
 export type Content = string;

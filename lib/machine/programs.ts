@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 
 /** Only a clone of the repository has this file. */
-const BUNDLER = join(__dirname, "../../launcher/bundle.js");
+const BUNDLER = join(__dirname, "../../machines/bundle.js");
 
 let built: string | undefined;
 
@@ -13,7 +13,7 @@ export function bundledLibrary(): string {
   return (built ??= (createRequire(__filename)(BUNDLER) as { builtFolder(): string }).builtFolder());
 }
 
-/** The bundle of a program that `launcher/bundle.js` lists, such as `agent`. */
+/** The bundle of a program that `machines/bundle.js` lists, such as `agent`. */
 export function programText(name: string): string {
   return readFileSync(join(bundledLibrary(), `machine/bundles/${name}.js`), "utf8");
 }

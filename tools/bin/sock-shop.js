@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // An alias of cdktf-mesos.
-require("../loader");
-require("./program.ts").main();
+require("../../cli/loader");
+require("../../cli/bin/program.ts").main();

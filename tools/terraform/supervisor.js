@@ -1,3 +1,3 @@
 // Run by bin/safe-terraform, with its own path and its arguments.
 require("tsx/cjs");
-void require("./supervise.ts").supervise(process.argv[1], process.argv.slice(2));
+void require("../../client/terraform/supervise.ts").supervise(process.argv[1], process.argv.slice(2));

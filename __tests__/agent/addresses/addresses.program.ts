@@ -1,12 +1,12 @@
 /** The follower with the real nftables, conntrack and ss. */
-import { followAddresses } from "../../../agent/addresses/follower";
-import { AllAddresses } from "../../../agent/addresses/replica-addresses";
-import type { Follower } from "../../../agent/follower";
-import { ADDRESSES, type ServiceAddress } from "../../../launcher/addresses/table";
-import { Tables } from "../../../launcher/feed/table";
-import { addressesOf, permissionsOf } from "../../../launcher/protection/permissions";
-import type { Policy } from "../../../launcher/protection/policies";
-import { rulesOf } from "../../../launcher/protection/rules";
+import { followAddresses } from "../../../machines/agent/addresses/follower";
+import { AllAddresses } from "../../../machines/agent/addresses/replica-addresses";
+import type { Follower } from "../../../machines/agent/follower";
+import { ADDRESSES, type ServiceAddress } from "../../../machines/launcher/addresses/table";
+import { Tables } from "../../../machines/launcher/feed/table";
+import { addressesOf, permissionsOf } from "../../../machines/launcher/protection/permissions";
+import type { Policy } from "../../../machines/launcher/protection/policies";
+import { rulesOf } from "../../../machines/launcher/protection/rules";
 import { replica, stateOf, tablesOf as namesOf } from "../names/states";
 import { type Request, SmallNetwork } from "./small-network";
 

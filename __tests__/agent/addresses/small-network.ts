@@ -2,8 +2,8 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
-import type { Machine } from "../../../agent/machine";
-import { nodeMachine } from "../../../agent/system/node-machine";
+import type { Machine } from "../../../machines/agent/machine";
+import { nodeMachine } from "../../../machines/agent/system/node-machine";
 
 export interface Request {
   readonly protocol?: "tcp" | "udp";

@@ -1,4 +1,4 @@
-import { expired } from "../../../agent/backups/retention";
+import { expired } from "../../../machines/agent/backups/retention";
 import { SEAL } from "../../../lib/contracts/backup-format";
 
 const WHOLE = 10_240 + SEAL.length;

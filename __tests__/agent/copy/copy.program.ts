@@ -3,10 +3,10 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import type { Context, Remote } from "../../../agent/copy/system/local-end";
-import { streamOf } from "../../../tools/cluster-client/ssh/stream";
-import { loadProgram } from "../../../tools/commands/cp/program";
-import { temporaryDirectory } from "../../tools/simulation/rehearsal/support";
+import type { Context, Remote } from "../../../machines/agent/copy/system/local-end";
+import { streamOf } from "../../../client/cluster/ssh/stream";
+import { loadProgram } from "../../../cli/commands/cp/program";
+import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 const { program, copyFromAgent, copyToAgents } = loadProgram();
 const { directory, remove } = temporaryDirectory();

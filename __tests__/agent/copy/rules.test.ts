@@ -1,8 +1,8 @@
-import type { Entry, Source } from "../../../agent/copy/messages";
-import { mountsIn, originOf } from "../../../agent/copy/mounts";
-import { type Found, placement, resolved, sourceName } from "../../../agent/copy/paths";
-import { DAMAGED, readTar, writeTar } from "../../../agent/copy/tar";
-import { Input } from "../../../agent/uploads/system/input";
+import type { Entry, Source } from "../../../machines/agent/copy/messages";
+import { mountsIn, originOf } from "../../../machines/agent/copy/mounts";
+import { type Found, placement, resolved, sourceName } from "../../../machines/agent/copy/paths";
+import { DAMAGED, readTar, writeTar } from "../../../machines/agent/copy/tar";
+import { Input } from "../../../machines/agent/uploads/system/input";
 
 describe("the paths of a copy", () => {
   const there: Record<string, Found> = { "": "folder", folder: "folder", file: "file", pipe: "other" };

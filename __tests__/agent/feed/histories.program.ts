@@ -1,4 +1,4 @@
-import { Received } from "../../../agent/feed/received";
+import { Received } from "../../../machines/agent/feed/received";
 import { History } from "./history";
 
 const [FIRST = 1, COUNT = 25] = process.env.SEEDS?.split(" ").map(Number) ?? [];

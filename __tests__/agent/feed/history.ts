@@ -1,5 +1,5 @@
 /** Plays random faults against the feed, and judges the rules that the agents have loaded. */
-import type { Policy } from "../../../launcher/protection/policies";
+import type { Policy } from "../../../machines/launcher/protection/policies";
 import { Random } from "../../launcher/simulation/world/random";
 import { MASTERS } from "../protection/protected-agent";
 import { type Container, FedCluster } from "./fed-cluster";

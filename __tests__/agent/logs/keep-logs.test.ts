@@ -1,7 +1,7 @@
-import { keepLogs, KEPT_BYTES, SEARCH_SEC, TURN_BYTES } from "../../../agent/logs/keep-logs";
-import { MOST_WATCHES } from "../../../agent/logs/output-finder";
-import { Pauses } from "../../../agent/logs/pauses";
-import type { Sandboxes } from "../../../agent/reports/ports";
+import { keepLogs, KEPT_BYTES, SEARCH_SEC, TURN_BYTES } from "../../../machines/agent/logs/keep-logs";
+import { MOST_WATCHES } from "../../../machines/agent/logs/output-finder";
+import { Pauses } from "../../../machines/agent/logs/pauses";
+import type { Sandboxes } from "../../../machines/agent/reports/ports";
 import { ReportingAgent } from "../reports/reporting-agent";
 
 const TOP = "/var/lib/mesos/agent/slaves";

@@ -1,6 +1,6 @@
-import { READ_BYTES } from "../../../agent/logs/journal-entries";
-import { Pauses } from "../../../agent/logs/pauses";
-import { sendLogs } from "../../../agent/logs/send-logs";
+import { READ_BYTES } from "../../../machines/agent/logs/journal-entries";
+import { Pauses } from "../../../machines/agent/logs/pauses";
+import { sendLogs } from "../../../machines/agent/logs/send-logs";
 import { LOGIN } from "../../support/aws-api";
 import { ReportingAgent } from "../reports/reporting-agent";
 import { CloudWatchLogs } from "./cloudwatch-logs";

@@ -1,4 +1,4 @@
-import { metricsPages } from "../../../agent/metrics/pages";
+import { metricsPages } from "../../../machines/agent/metrics/pages";
 import { TestHost } from "../../launcher/support/test-host";
 import { AGENT_STATE, statistics } from "./agent-state";
 

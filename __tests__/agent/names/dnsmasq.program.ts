@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { existsSync, mkdirSync } from "node:fs";
-import type { Machine } from "../../../agent/machine";
-import { followNames } from "../../../agent/names/follower";
-import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../agent/names/paths";
-import { nodeMachine } from "../../../agent/system/node-machine";
+import type { Machine } from "../../../machines/agent/machine";
+import { followNames } from "../../../machines/agent/names/follower";
+import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../machines/agent/names/paths";
+import { nodeMachine } from "../../../machines/agent/system/node-machine";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { NodeSandbox } from "../../rootfs/node-sandbox";
 import { testWith } from "../../rootfs/test-with";
 import { freePort } from "../../support/free-port";

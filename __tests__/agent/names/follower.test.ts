@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Follower } from "../../../agent/follower";
-import type { Machine } from "../../../agent/machine";
-import { followNames } from "../../../agent/names/follower";
-import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../agent/names/paths";
-import { Tables } from "../../../launcher/feed/table";
-import { MEMBERS, POLICIES } from "../../../launcher/protection/tables";
+import type { Follower } from "../../../machines/agent/follower";
+import type { Machine } from "../../../machines/agent/machine";
+import { followNames } from "../../../machines/agent/names/follower";
+import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../machines/agent/names/paths";
+import { Tables } from "../../../machines/launcher/feed/table";
+import { MEMBERS, POLICIES } from "../../../machines/launcher/protection/tables";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { TestHost } from "../../launcher/support/test-host";
 import { MASTERS, RECORDED_STATE, replica, stateOf, tablesOf } from "./states";

@@ -1,10 +1,10 @@
-import { ADDRESSES } from "../../../launcher/addresses/table";
-import { Tables } from "../../../launcher/feed/table";
-import { LABELS } from "../../../launcher/model/definition";
-import { FRAMEWORK_NAME } from "../../../launcher/model/framework-info";
-import type { MasterState, TaskJson } from "../../../launcher/model/mesos-json";
-import { applicationRows, processRows, taskRows } from "../../../launcher/names/rows";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../../launcher/names/tables";
+import { ADDRESSES } from "../../../machines/launcher/addresses/table";
+import { Tables } from "../../../machines/launcher/feed/table";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { FRAMEWORK_NAME } from "../../../machines/launcher/model/framework-info";
+import type { MasterState, TaskJson } from "../../../machines/launcher/model/mesos-json";
+import { applicationRows, processRows, taskRows } from "../../../machines/launcher/names/rows";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../../machines/launcher/names/tables";
 
 export const MASTERS = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 

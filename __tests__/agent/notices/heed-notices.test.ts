@@ -1,4 +1,4 @@
-import { heedNotices } from "../../../agent/notices/heed-notices";
+import { heedNotices } from "../../../machines/agent/notices/heed-notices";
 import { ReportingAgent } from "../reports/reporting-agent";
 
 const LEAVE = "/opt/cdktf-mesos/bin/leave-cluster";

@@ -1,4 +1,4 @@
-import { refusalLines, RefusalReport } from "../../../agent/protection/refusal-report";
+import { refusalLines, RefusalReport } from "../../../machines/agent/protection/refusal-report";
 import { TestHost } from "../../launcher/support/test-host";
 import { ProtectedAgent, STATE } from "./protected-agent";
 

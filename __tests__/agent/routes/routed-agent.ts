@@ -1,9 +1,9 @@
-import type { Machine } from "../../../agent/machine";
-import type { HaproxyState } from "../../../agent/routes/haproxy";
-import { routerPaths } from "../../../agent/routes/paths";
-import { RoutesFollower } from "../../../agent/routes/routes-follower";
-import { Tables } from "../../../launcher/feed/table";
-import { rowsOfLines } from "../../../launcher/routes/tables";
+import type { Machine } from "../../../machines/agent/machine";
+import type { HaproxyState } from "../../../machines/agent/routes/haproxy";
+import { routerPaths } from "../../../machines/agent/routes/paths";
+import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
+import { Tables } from "../../../machines/launcher/feed/table";
+import { rowsOfLines } from "../../../machines/launcher/routes/tables";
 import { MemoryFiles } from "../../launcher/support/memory-files";
 import { SimulatedClock } from "../../launcher/support/simulated-clock";
 

@@ -1,10 +1,15 @@
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { changeOf, forgetMark, type Guarded, markData } from "../../../agent/start/system/data-marks";
+import {
+  changeOf,
+  forgetMark,
+  type Guarded,
+  markData,
+} from "../../../machines/agent/start/system/data-marks";
 import type { DataGuard } from "../../../lib/contracts/fill-request";
 
-jest.mock("../../../agent/start/system/programs");
+jest.mock("../../../machines/agent/start/system/programs");
 
 const GUARD: DataGuard = { action: "mark", replica: 1, version: "old" };
 

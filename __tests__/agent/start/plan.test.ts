@@ -1,11 +1,11 @@
-import { renamed, replicaNames, withOwnAddress } from "../../../agent/start/hosts";
-import { imageOf } from "../../../agent/start/image";
-import type { LaunchInfo } from "../../../agent/start/launch-info";
-import { growth, processLimit, withCapabilities, withUlimits } from "../../../agent/start/limits";
-import { foundInPath, withArguments, workingDirectory } from "../../../agent/start/program";
-import { secretWords, withWords } from "../../../agent/start/secrets";
-import { settingsFile, signalNumber, supervisor, type Task } from "../../../agent/start/supervision";
-import { mayChangeUser, possibleUsers, userOf, withUser } from "../../../agent/start/user";
+import { renamed, replicaNames, withOwnAddress } from "../../../machines/agent/start/hosts";
+import { imageOf } from "../../../machines/agent/start/image";
+import type { LaunchInfo } from "../../../machines/agent/start/launch-info";
+import { growth, processLimit, withCapabilities, withUlimits } from "../../../machines/agent/start/limits";
+import { foundInPath, withArguments, workingDirectory } from "../../../machines/agent/start/program";
+import { secretWords, withWords } from "../../../machines/agent/start/secrets";
+import { settingsFile, signalNumber, supervisor, type Task } from "../../../machines/agent/start/supervision";
+import { mayChangeUser, possibleUsers, userOf, withUser } from "../../../machines/agent/start/user";
 import type { ContainerStart } from "../../../lib/contracts/container-spec";
 import type { ImageSettings } from "../../../lib/contracts/image-settings";
 

@@ -1,5 +1,11 @@
 import { basename } from "node:path";
-import { type Local, type Merge, merge, type Remote, type Uploaded } from "../../../agent/uploads/three-way";
+import {
+  type Local,
+  type Merge,
+  merge,
+  type Remote,
+  type Uploaded,
+} from "../../../machines/agent/uploads/three-way";
 import { findDatabases } from "../../../lib/contracts/databases";
 import { liesIn, lineage, parentOf } from "../../../lib/contracts/upload-format";
 import { seedsOr } from "../../support/seeds";

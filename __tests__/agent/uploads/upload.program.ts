@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { loaderArguments, type Part } from "../../../agent/uploads/request";
+import { loaderArguments, type Part } from "../../../machines/agent/uploads/request";
 import { bundledLibrary } from "../../../lib/machine/programs";
 import { cachedDigests } from "../../../lib/mesos/workloads/volumes/uploads/digest-cache";
 import { listSource } from "../../../lib/mesos/workloads/volumes/uploads/source-files";

@@ -1,4 +1,4 @@
-import { reportLines } from "../../../tools/commands/compose/report";
+import { reportLines } from "../../../cli/commands/compose/report";
 import { inspect } from "../application";
 import { app, file, outcome, refusal, traefik, SOCKET } from "./proxied";
 

@@ -1,7 +1,7 @@
 import { Testing } from "cdktf";
 import { ComposeApplication, PathMatch, RouteCertificate } from "../../../lib";
-import { reportLines } from "../../../tools/commands/compose/report";
-import { programFor } from "../../tools/new-project/support";
+import { reportLines } from "../../../cli/commands/compose/report";
+import { programFor } from "../../cli/new-project/support";
 import { testCluster, testStack } from "../../support/stacks";
 import { declare, inspect } from "../application";
 import { writeProject } from "../projects";

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { cacheDirectory } from "../../../tools/simulation/lab/cache";
-import { debianFiles } from "../../../tools/simulation/lab/programs/package/debian-files";
-import { writeLayout } from "../../tools/simulation/mesos/oci-layout";
+import { cacheDirectory } from "../../../simulation/lab/cache";
+import { debianFiles } from "../../../simulation/lab/programs/package/debian-files";
+import { writeLayout } from "../../simulation/mesos/oci-layout";
 import { BOX } from "./tasks";
 
 /** Serves its arguments on port 8080, logs as nginx does, and notes the signal that stops it in the folder /shared. */

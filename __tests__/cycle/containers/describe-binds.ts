@@ -1,4 +1,4 @@
-import type { KeptProject } from "../../tools/simulation/kept-project";
+import type { KeptProject } from "../../simulation/kept-project";
 import { BOX } from "./tasks";
 
 const COMPOSE = `x-box: &box { image: "${BOX}", command: sleep 9999, restart: always, stop_signal: SIGKILL }

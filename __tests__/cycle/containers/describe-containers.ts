@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { within } from "../../../tools/simulation/lab/within";
-import type { KeptProject } from "../../tools/simulation/kept-project";
+import { within } from "../../../simulation/lab/within";
+import type { KeptProject } from "../../simulation/kept-project";
 
 /**
  * Deploys the tasks of `tasks.ts` into a kept rehearsal of the template, which was given `boxImage`, and looks at them as a user does.

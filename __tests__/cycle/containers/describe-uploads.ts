@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { KeptProject } from "../../tools/simulation/kept-project";
+import type { KeptProject } from "../../simulation/kept-project";
 
 /**
  * Deploys `addSite` into a kept rehearsal of the template, which was given `boxImage`, and changes its files as a user does.

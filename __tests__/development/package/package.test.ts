@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { readManifest } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
 import { checkScripts, checkWhole } from "../../../development/package/shipped-files";
-import { addCommands, libraryManifest } from "../../../tools/new-project/stage";
+import { addCommands, libraryManifest } from "../../../cli/new-project/stage";
 
 const REPOSITORY = join(__dirname, "../../..");
 

@@ -1,6 +1,6 @@
 // Hosts with logins of their own, behind a jump host and an HTTP proxy, which change their addresses.
-import { DOCKER_HUB } from "../../../tools/simulation/lab/real-programs/task-images";
-import { within } from "../../../tools/simulation/lab/within";
+import { DOCKER_HUB } from "../../../simulation/lab/real-programs/task-images";
+import { within } from "../../../simulation/lab/within";
 import { describeCluster, type Drill, lab } from "../harness";
 import { changedSince, takeAddresses } from "../hosts/footprint";
 import { mustSucceed } from "../lab-cluster";

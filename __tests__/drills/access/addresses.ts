@@ -1,5 +1,5 @@
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
 
 /** The network settings that netplan has generated. A change there leaves the disk as it is. */

@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import { installPackages } from "../../../tools/simulation/lab/host";
-import { RESOLVER } from "../../../tools/simulation/lab/cloud-init-seed";
-import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
-import { within } from "../../../tools/simulation/lab/within";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import { installPackages } from "../../../simulation/lab/host";
+import { RESOLVER } from "../../../simulation/lab/cloud-init-seed";
+import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
+import { within } from "../../../simulation/lab/within";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { runScript } from "../lab-cluster";
 
 /** The router of the hosts' network, which is the lab itself. */

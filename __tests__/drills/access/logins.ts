@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { makeKeyPair } from "../../../tools/simulation/aws/account/key-pair";
-import { OWN_KEYS } from "../../../tools/simulation/terraform/prepare-connections";
+import type { LabMachine } from "../../../simulation/lab";
+import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
+import { OWN_KEYS } from "../../../simulation/terraform/prepare-connections";
 import { runScript } from "../lab-cluster";
 
 /** A login as cdktf.json has it. */

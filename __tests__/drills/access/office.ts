@@ -1,7 +1,7 @@
 import type { HostSettings } from "../../../lib/app/settings/context-objects";
-import type { Lab } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../edit-project";
 import type { RunOptions } from "../harness";

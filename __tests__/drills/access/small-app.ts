@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { cacheDirectory } from "../../../tools/simulation/lab/cache";
-import { debianFiles } from "../../../tools/simulation/lab/programs/package/debian-files";
-import { buildRegistry } from "../../../tools/simulation/lab/programs/package/image-registry";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { cacheDirectory } from "../../../simulation/lab/cache";
+import { debianFiles } from "../../../simulation/lab/programs/package/debian-files";
+import { buildRegistry } from "../../../simulation/lab/programs/package/image-registry";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { declareOnly } from "../../../development/package/declare-services";
 import { NOTES_IMAGE } from "./program";
 

@@ -1,7 +1,7 @@
 // Real programs that look a name up once must follow its service through updates and crashes.
-import { derivedAddress } from "../../../launcher/addresses/assignments";
-import type { LabCommandResult } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import { derivedAddress } from "../../../machines/launcher/addresses/assignments";
+import type { LabCommandResult } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { hubName } from "../compose/images";
 import { describeCluster, lab } from "../harness";
 import { APP_IMAGES, taskNameOf } from "../images/app-images";

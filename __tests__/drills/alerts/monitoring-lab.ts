@@ -1,5 +1,5 @@
-import { installPackages } from "../../../tools/simulation/lab/host";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { installPackages } from "../../../simulation/lab/host";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { lab } from "../harness";
 
 /** Debian's packages, each with a program of its name, which the simulated images run. */

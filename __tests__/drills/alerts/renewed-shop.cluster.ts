@@ -1,5 +1,5 @@
 import { PAGE_TASK } from "../../../lib/contracts/monitoring-names";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { changeContext } from "../edit-project";
 import { describeCluster } from "../harness";
 import { ALERTED_SHOP, type AlertedShop, DATABASE } from "./alerted-shop";

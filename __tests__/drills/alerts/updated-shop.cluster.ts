@@ -1,6 +1,6 @@
 import { ALERTS_TASK, PAGE_TASK } from "../../../lib/contracts/monitoring-names";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { declareServices } from "../../../development/package/declare-services";
 import { changeContext } from "../edit-project";
 import { describeCluster } from "../harness";

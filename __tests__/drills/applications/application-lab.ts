@@ -1,6 +1,6 @@
-import { installPackages } from "../../../tools/simulation/lab/host";
-import { isOnPath } from "../../../tools/terminal/find-program";
-import type { LabOptions } from "../../../tools/simulation/lab/run-lab";
+import { installPackages } from "../../../simulation/lab/host";
+import { isOnPath } from "../../../client/terminal/find-program";
+import type { LabOptions } from "../../../simulation/lab/run-lab";
 import type { RunOptions } from "../harness";
 import { buildImages } from "./images/build-images";
 import { DOKUWIKI } from "./sites/dokuwiki";

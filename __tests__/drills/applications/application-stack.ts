@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { stackFolder } from "../../../tools/stacks/stack-files";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
+import { stackFolder } from "../../../client/stacks/stack-files";
 import { isServing } from "../cluster-state";
 import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";

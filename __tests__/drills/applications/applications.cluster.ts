@@ -1,5 +1,5 @@
 // Applications of other authors, from Compose files as their users write them, must keep what they store.
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { reboot } from "../recovery/recoveries";
 import { killContainer } from "../lab-cluster";
 import { describeCluster, lab } from "../harness";

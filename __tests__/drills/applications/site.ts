@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { requireText } from "../require-text";
 import type { Application, Edit } from "./application";
 import type { Browser } from "./browser";

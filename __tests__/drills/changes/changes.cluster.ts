@@ -1,9 +1,9 @@
 // Machines are added, removed, replaced and rebooted while customers request a page. No request may fail.
 import { join } from "node:path";
 import { declareOnly } from "../../../development/package/declare-services";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
 import { describeCluster, type Drill, lab as labMachines, type RunOptions } from "../harness";
 import { mustSucceed } from "../lab-cluster";
 import { ChangingShop, SMALL_SHOP } from "./changing-shop";

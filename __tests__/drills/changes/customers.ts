@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { plural } from "../../../tools/terminal/plural";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { plural } from "../../../client/terminal/plural";
 import { isServing, type MesosState } from "../cluster-state";
 import { bash, type LabCluster } from "../lab-cluster";
 

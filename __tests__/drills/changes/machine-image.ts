@@ -1,6 +1,6 @@
 import { readKey } from "../../../lib/app/settings/read-settings";
-import type { Lab } from "../../../tools/simulation/lab";
-import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
+import type { Lab } from "../../../simulation/lab";
+import type { StandInArtifacts } from "../../../simulation/lab/stand-in-artifacts";
 import { planMachines } from "../refusals/planned-machines";
 import { RefusedMachine } from "../refusals/refused-machine";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { within } from "../../../simulation/lab/within";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
 import type { ChangingShop } from "./changing-shop";
 

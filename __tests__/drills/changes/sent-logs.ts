@@ -1,5 +1,5 @@
-import type { Lab } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { Lab } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { writeLine } from "../recovery/kept-logs";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 

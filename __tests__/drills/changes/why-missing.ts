@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { NodeVerdict } from "../../../tools/simulation/lab/boot-verdict";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import type { NodeVerdict } from "../../../simulation/lab/boot-verdict";
+import type { LabMachine } from "../../../simulation/lab/machine";
 
 /** The parts of a machine that show why it is not an agent. */
 export type Examined = Pick<LabMachine, "address" | "running" | "consoleLog" | "run">;

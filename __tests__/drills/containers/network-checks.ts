@@ -1,8 +1,8 @@
 import * as path from "node:path";
 import { type Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
 import { requireText } from "../require-text";
 import type { ContainerStack } from "./container-stack";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { restartWithoutRegistry } from "../images/without-registry";
 import { requireText } from "../require-text";
 import type { ContainerStack } from "./container-stack";

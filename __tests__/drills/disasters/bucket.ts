@@ -2,11 +2,11 @@ import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
-import { within } from "../../../tools/simulation/lab/within";
-import { findProgram } from "../../../tools/terminal/find-program";
-import { shellWord } from "../../../tools/terminal/shell-word";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
+import { within } from "../../../simulation/lab/within";
+import { findProgram } from "../../../client/terminal/find-program";
+import { shellWord } from "../../../client/terminal/shell-word";
 
 const run = promisify(execFile);
 

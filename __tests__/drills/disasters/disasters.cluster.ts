@@ -1,6 +1,6 @@
 // One server with PostgreSQL, backed up to S3. Its owner loses the laptop, the server, and both.
-import { installPackages } from "../../../tools/simulation/lab/host";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { installPackages } from "../../../simulation/lab/host";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { hubName, NOTES } from "../compose/images";
 import { describeCluster, lab } from "../harness";
 import { session } from "../harness/session";

@@ -1,4 +1,4 @@
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import type { Drill } from "../harness/drill";
 import { runScript } from "../lab-cluster";
 import { requireText } from "../require-text";

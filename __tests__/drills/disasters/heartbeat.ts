@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
-import type { Lab } from "../../../tools/simulation/lab";
-import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
+import type { Lab } from "../../../simulation/lab";
+import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
 
 const PORT = 8334;
 const PATH = "/canary-of-the-heartbeat";

@@ -1,19 +1,19 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { extractCommit, PROGRAMS } from "../../../development/package/extract-commit";
-import { keptKeyPair } from "../../../tools/simulation/aws/account/key-pair";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { OWN_KEYS } from "../../../tools/simulation/terraform/prepare-connections";
-import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
+import { extractCommit, presentIn, PROGRAMS } from "../../../development/package/extract-commit";
+import { keptKeyPair } from "../../../simulation/aws/account/key-pair";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
+import { OWN_KEYS } from "../../../simulation/terraform/prepare-connections";
+import { readCdktfJson } from "../../../client/stacks/cdktf-json";
 import { changeContext } from "../edit-project";
 import { shellOf } from "../rented/shell";
 import { BUCKET } from "./bucket";
 import { HEARTBEAT_URL } from "./heartbeat";
 
 const CHECKOUT = path.join(__dirname, "../../..");
-const TEMPLATE = path.join(CHECKOUT, "tools/new-project/template/common");
+const TEMPLATE = path.join(CHECKOUT, "cli/new-project/template/common");
 
 /** The files that the user keeps in a password manager, by their paths in the repository. */
 const SECRETS = {
@@ -99,7 +99,7 @@ export function newLaptop(office: Office, release?: string): Laptop {
 export function install({ home, folder, office }: Laptop, release?: string): void {
   const modules = path.join(folder, "node_modules");
   const own = path.join(home, "cdktf-mesos");
-  const parts = ["lib", "tools", "tsconfig.json", ...PROGRAMS];
+  const parts = presentIn(release ?? "HEAD", ["lib", "tools", "tsconfig.json", ...PROGRAMS]);
   for (const one of [modules, own]) {
     fs.rmSync(one, { recursive: true, force: true });
     fs.mkdirSync(one);

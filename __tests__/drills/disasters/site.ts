@@ -1,6 +1,6 @@
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
 import type { RunOptions } from "../harness";
 import { inContainer, LabCluster, runScript } from "../lab-cluster";
 import { bootHost } from "../one-server/server-stack";

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { DockerEngine } from "../../../development/docker/docker-engine";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import type { Step } from "../harness/drill";
 import { buildImages, type Image } from "./images/build-images";

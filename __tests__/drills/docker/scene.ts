@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { DifferenceId } from "../../../lib/compose/differences";
-import { stretched } from "../../../tools/simulation/lab/within";
+import { stretched } from "../../../simulation/lab/within";
 import type { Side } from "./sides/side";
 
 /** Something that a container, a visitor or the user sees. Docker supplies the expected value. */

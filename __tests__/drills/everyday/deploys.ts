@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
-import { within } from "../../../tools/simulation/lab/within";
-import { repositoryFolder } from "../../../tools/simulation/mesos/registry/image-archive";
-import { parseImageName } from "../../../tools/simulation/mesos/registry/image-name";
+import { within } from "../../../simulation/lab/within";
+import { repositoryFolder } from "../../../simulation/mesos/registry/image-archive";
+import { parseImageName } from "../../../simulation/mesos/registry/image-name";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 

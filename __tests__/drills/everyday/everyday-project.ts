@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { type CommandRun, outputOf } from "../../../tools/simulation/project/command-run";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
+import { type CommandRun, outputOf } from "../../../simulation/project/command-run";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
+import { readCdktfJson } from "../../../client/stacks/cdktf-json";
 import { changeContext } from "../edit-project";
 import { LabCluster } from "../lab-cluster";
 import type { Drill } from "../harness";

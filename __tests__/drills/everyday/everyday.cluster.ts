@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { cacheDirectory } from "../../../tools/simulation/lab/cache";
+import { cacheDirectory } from "../../../simulation/lab/cache";
 import { APPLICATIONS, prepareApplications } from "../applications/application-lab";
 import { buildImages } from "../applications/images/build-images";
 import { describeCluster, lab } from "../harness";

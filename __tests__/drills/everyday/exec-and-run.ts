@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { within } from "../../../tools/simulation/lab/within";
-import { shellWord } from "../../../tools/terminal/shell-word";
+import { within } from "../../../simulation/lab/within";
+import { shellWord } from "../../../client/terminal/shell-word";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 

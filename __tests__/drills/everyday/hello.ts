@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { cacheDirectory } from "../../../tools/simulation/lab/cache";
-import { debianFiles } from "../../../tools/simulation/lab/programs/package/debian-files";
-import { blobOf, buildRegistry } from "../../../tools/simulation/lab/programs/package/image-registry";
-import { parseImageName, registryHost } from "../../../tools/simulation/mesos/registry/image-name";
+import { cacheDirectory } from "../../../simulation/lab/cache";
+import { debianFiles } from "../../../simulation/lab/programs/package/debian-files";
+import { blobOf, buildRegistry } from "../../../simulation/lab/programs/package/image-registry";
+import { parseImageName, registryHost } from "../../../simulation/mesos/registry/image-name";
 
 /** Route of the task `hello`. `/` answers with its release, and `/cgi-bin/work` keeps a processor busy for a moment. */
 export const HELLO_URL = "http://hello.example.com";

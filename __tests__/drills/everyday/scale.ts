@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 

@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab } from "../../../tools/simulation/lab";
-import { bootPlainMachine } from "../../../tools/simulation/lab/plain-machine";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import type { Lab } from "../../../simulation/lab";
+import { bootPlainMachine } from "../../../simulation/lab/plain-machine";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { changeContext } from "../edit-project";
 import { takeAddresses } from "../hosts/footprint";
 import { startAuthority } from "../routes/authority";

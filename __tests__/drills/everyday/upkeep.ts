@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { SECRETS_FILE } from "../../../tools/commands/change-passwords/secrets-file";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import { SECRETS_FILE } from "../../../cli/commands/change-passwords/secrets-file";
+import type { LabMachine } from "../../../simulation/lab";
 import { mesosAnswers } from "../recovery/new-secrets";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";

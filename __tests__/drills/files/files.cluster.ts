@@ -1,5 +1,5 @@
 // Every file that we put on a machine must be listed, and a check must notice when it is damaged. There are always a master and two agents.
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { bash, bootCluster, type ClusterNode, join } from "./booted-cluster";

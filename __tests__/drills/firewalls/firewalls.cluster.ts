@@ -1,10 +1,10 @@
 // Hosts with firewalls of their owner: one master, and an agent for each firewall.
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
-import type { Lab } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
+import { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { useProgram } from "../edit-project";
 import { changedLines } from "../changed-lines";

@@ -1,6 +1,6 @@
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import { declareOnly } from "../../../development/package/declare-services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { describeStory, type Drill, lab, type Steps } from "../harness";

@@ -1,4 +1,4 @@
-import type { LabOptions } from "../../../tools/simulation/lab/run-lab";
+import type { LabOptions } from "../../../simulation/lab/run-lab";
 
 /** The number of machines in a cluster. */
 export interface ClusterSize {

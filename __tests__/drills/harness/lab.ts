@@ -1,10 +1,10 @@
-import type { Lab } from "../../../tools/simulation/lab";
-import { howToReach } from "../../../tools/simulation/lab/keep-instructions";
-import { keepAllLogs } from "../../../tools/simulation/lab/machine-logs";
-import { openRoutes } from "../../../tools/simulation/lab/open-routes";
-import { inLab, type LabOptions, type LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { stretched } from "../../../tools/simulation/lab/within";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import { howToReach } from "../../../simulation/lab/keep-instructions";
+import { keepAllLogs } from "../../../simulation/lab/machine-logs";
+import { openRoutes } from "../../../simulation/lab/open-routes";
+import { inLab, type LabOptions, type LabPlace } from "../../../simulation/lab/run-lab";
+import { stretched } from "../../../simulation/lab/within";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import type { Machines, OpenMachines, RunOptions } from "./drill";
 
 /** Options of a cluster's lab. `--system` overrides `system`. */

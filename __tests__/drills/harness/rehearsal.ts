@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterState } from "../../../tools/simulation/mesos/cluster-state";
-import { NodeCluster, type NodeClusterOptions } from "../../tools/simulation/rehearsal/node-cluster";
+import type { ClusterState } from "../../../simulation/mesos/cluster-state";
+import { NodeCluster, type NodeClusterOptions } from "../../simulation/rehearsal/node-cluster";
 import type { Machines, OpenMachines, RunOptions } from "./drill";
 
 /** The machines of a rehearsal, with a simulated Mesos and without Terraform. */

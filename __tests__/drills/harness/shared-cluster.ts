@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { stretchTimeLimits } from "../../../tools/simulation/lab/within";
+import { stretchTimeLimits } from "../../../simulation/lab/within";
 import type { ClusterDefinition, Drill, OpenMachines, Outcome, RunOptions, Step } from "./drill";
 
 const LIMIT_MINUTES = 25;

@@ -1,7 +1,7 @@
 import { runScript } from "../lab-cluster";
-import type { Lab } from "../../../tools/simulation/lab";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { bootPlainMachine } from "../../../tools/simulation/lab/plain-machine";
+import type { Lab } from "../../../simulation/lab";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { bootPlainMachine } from "../../../simulation/lab/plain-machine";
 import type { HostAddresses } from "./host-stack";
 
 /** Two networks: the second one is behind a router, so nobody can connect to the host there. */

@@ -1,8 +1,8 @@
 // Plain machines in two networks, one of them behind a router, become a cluster, and are as they were after a destroy.
-import type { Lab } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../edit-project";
 import { describeCluster, lab, type RunOptions } from "../harness";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { changedLines } from "../changed-lines";
-import type { PlainHost } from "../hosts/boot-hosts";
+import type { PlainHost } from "./boot-hosts";
 import { bash } from "../lab-cluster";
 
 const SCRIPT = readFileSync(join(__dirname, "owners-docker.sh"), "utf8");

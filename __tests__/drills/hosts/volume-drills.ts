@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { within } from "../../../tools/simulation/lab/within";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { within } from "../../../simulation/lab/within";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { recovery } from "../recovery/drill";
 import { killProcess } from "../recovery/recoveries";
 import { bash, type LabCluster, mustSucceed } from "../lab-cluster";

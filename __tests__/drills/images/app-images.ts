@@ -1,4 +1,4 @@
-import type { ImageSettings } from "../../../tools/simulation/lab/programs/package/image-registry";
+import type { ImageSettings } from "../../../simulation/lab/programs/package/image-registry";
 
 /** An image like one that people run, made of Debian packages. */
 export interface AppImage {

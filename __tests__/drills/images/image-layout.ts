@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { prepareHost } from "../../../tools/simulation/lab/host";
+import { prepareHost } from "../../../simulation/lab/host";
 import {
   type Blob,
   blobOf,
   contentOf,
   imageConfig,
   packLayer,
-} from "../../../tools/simulation/lab/programs/package/image-registry";
-import { FORMATS } from "../../../tools/simulation/mesos/registry/registry-server";
+} from "../../../simulation/lab/programs/package/image-registry";
+import { FORMATS } from "../../../simulation/mesos/registry/registry-server";
 import type { AppImage } from "./app-images";
 import { packageLayer, type PackageLayer } from "./package-layer";
 

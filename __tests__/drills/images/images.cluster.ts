@@ -1,9 +1,9 @@
 // Images like those that people run, each of which needs something else of its agent.
 import { settingEnvName } from "../../../lib/app/settings/schema";
-import type { Lab } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import { inContainer, LabCluster } from "../lab-cluster";

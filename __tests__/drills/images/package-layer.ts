@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { build, cacheDirectory, keyOf } from "../../../tools/simulation/lab/cache";
+import { build, cacheDirectory, keyOf } from "../../../simulation/lab/cache";
 
 /** A packed layer of Debian packages. */
 export interface PackageLayer {
@@ -13,8 +13,8 @@ export interface PackageLayer {
 /** Files from which layers are built, from the folder of the lab. */
 const SOURCES = [
   "debian.sh",
-  "../../../__tests__/drills/images/build-layer",
-  "../../../__tests__/drills/images/passwd",
+  "../../__tests__/drills/images/build-layer",
+  "../../__tests__/drills/images/passwd",
 ];
 
 /** Makes a layer of Debian packages with all that they need, or finds it in the lab's cache. */

@@ -1,7 +1,7 @@
 /** The checks of a healthy cluster, and the changes that its owner makes. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { killMainProcess } from "../recovery/recoveries";
 import { requireText } from "../require-text";
 import { mustSucceed } from "../lab-cluster";

@@ -1,6 +1,6 @@
 /** Machines and their programs fail, while the tasks keep trying. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { served } from "../cluster-state";
 import { killTask } from "../recovery/recoveries";
 import { mustSucceed } from "../lab-cluster";

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settingEnvName } from "../../../lib/app/settings/schema";
-import type { Lab } from "../../../tools/simulation/lab";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import { LabCluster } from "../lab-cluster";

@@ -1,7 +1,7 @@
 /** The files by which the drill talks to `probe.js`. They need no master, and no connection that a rule could drop. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 
 /** The result of trying some targets at once. */
 export interface Round {

@@ -1,6 +1,6 @@
 /** The addresses and ports that the probes try. */
 import * as table from "../../../lib/contracts/ports";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 import { PORTS } from "./declared";
 import type { Port, Services } from "./expected";

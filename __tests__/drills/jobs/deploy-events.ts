@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
-import { within } from "../../../tools/simulation/lab/within";
-import type { CommandRun } from "../../../tools/simulation/project/command-run";
-import type { RunOptions } from "../../../tools/simulation/project/simulated-project";
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { within } from "../../../simulation/lab/within";
+import type { CommandRun } from "../../../simulation/project/command-run";
+import type { RunOptions } from "../../../simulation/project/simulated-project";
+import { eventually } from "../../../simulation/aws/account/eventually";
 import type { Drill } from "../harness";
 import { takeAddresses } from "../hosts/footprint";
 import { LAUNCHER } from "../lab-cluster";

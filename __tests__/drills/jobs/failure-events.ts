@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { controlGroups } from "../../../tools/simulation/lab/control-groups";
-import { groupOf } from "../../../tools/simulation/lab/control-group-name";
-import { within } from "../../../tools/simulation/lab/within";
-import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
+import type { LabMachine } from "../../../simulation/lab";
+import { controlGroups } from "../../../simulation/lab/control-groups";
+import { groupOf } from "../../../simulation/lab/control-group-name";
+import { within } from "../../../simulation/lab/within";
+import { launcherScript } from "../../../client/cluster/launcher-directory";
 import { CUT, UNCUT } from "../recovery/recoveries";
 import type { Drill } from "../harness";
 import { LAUNCHER, mustSucceed, runScript } from "../lab-cluster";

@@ -1,4 +1,4 @@
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { lab } from "../harness";
 import type { ClusterDefinition, ClusterSize } from "../harness/drill";
 import { deployFirst } from "./deploy-events";

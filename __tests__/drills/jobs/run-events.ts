@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
-import type { JobState } from "../../../tools/cluster-client/jobs";
+import type { LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
+import type { JobState } from "../../../client/cluster/jobs";
 import type { Drill } from "../harness";
 import { LAUNCHER, mustSucceed } from "../lab-cluster";
 import { clockTime, SECRET, UNTIL_ENDED } from "./declared";

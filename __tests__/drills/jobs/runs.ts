@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 
 const SANDBOXES = "/var/lib/mesos/agent/slaves";
 

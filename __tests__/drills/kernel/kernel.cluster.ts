@@ -1,5 +1,5 @@
 // Firewall, limits and data must hold on Debian's own kernel. There are always two virtual machines.
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { describeCluster, lab } from "../harness";
 import { buildImages } from "../images/image-layout";
 import { runScript } from "../lab-cluster";

@@ -1,5 +1,5 @@
 import { METRICS_PORT } from "../../../lib/contracts/ports";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { requireText } from "../require-text";
 import { bash, inContainer, inGroupOf, mustSucceed, runScript } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { FAST_PATH_PORT } from "../../../lib/contracts/ports";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { stretched, within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { stretched, within } from "../../../simulation/lab/within";
 import { requireText } from "../require-text";
 import type { PlainHost } from "../hosts/boot-hosts";
 import { asTask, bash, mustSucceed, runScript } from "../lab-cluster";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { takeAddresses } from "../hosts/footprint";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";

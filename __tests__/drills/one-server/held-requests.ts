@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { requireText } from "../require-text";
 import { request } from "../routes/request";
 import { LEDGER_URL } from "./declared";

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { runScript } from "../lab-cluster";
 import { requireText } from "../require-text";
 import { memoryTable, ownProcesses, sumOf } from "./memory-table";

@@ -1,4 +1,4 @@
-import { within } from "../../../tools/simulation/lab/within";
+import { within } from "../../../simulation/lab/within";
 import { backdate, FLAG, PLAN, TURN, TURN_SEC } from "../changes/night-reboots";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";

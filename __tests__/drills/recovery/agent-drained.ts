@@ -1,5 +1,5 @@
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { within } from "../../../simulation/lab/within";
 import { type LabCluster, LAUNCHER, runScript } from "../lab-cluster";
 
 const DRAIN = `${LAUNCHER}/bin/drain-agent`;

@@ -1,6 +1,6 @@
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import type { LabMachine } from "../../../simulation/lab/machine";
 import { changedLines } from "../changed-lines";
 import type { MesosTaskState } from "../cluster-state";
 import type { Drill } from "../harness";

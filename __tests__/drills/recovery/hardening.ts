@@ -1,5 +1,5 @@
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { METADATA_ADDRESS } from "../../../tools/simulation/lab/metadata-service";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { METADATA_ADDRESS } from "../../../simulation/lab/metadata-service";
 import { isOnOverlay } from "../cluster-state";
 import { bash, inNetworkOf, type LabCluster, mustSucceed } from "../lab-cluster";
 

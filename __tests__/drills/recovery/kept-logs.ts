@@ -1,5 +1,5 @@
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { within } from "../../../simulation/lab/within";
 import type { Drill } from "../harness";
 import { inContainer, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 import { killTask, SERVICE } from "./recoveries";

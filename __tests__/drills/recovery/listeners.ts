@@ -1,5 +1,5 @@
 import { METRICS_PORT, PORT_RULES, type Role, SSH_PORT } from "../../../lib/contracts/ports";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import type { LabMachine } from "../../../simulation/lab/machine";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 
 /** A listening socket. */

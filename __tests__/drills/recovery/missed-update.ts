@@ -1,6 +1,6 @@
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { within } from "../../../simulation/lab/within";
 import { type LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 import { requestCommand, waitCommand } from "../../support/request-command";
 

@@ -1,4 +1,4 @@
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import type { LabMachine } from "../../../simulation/lab/machine";
 import type { Drill } from "../harness";
 import { recovery } from "./drill";
 import { changePasswords, mesosAnswers } from "./new-secrets";

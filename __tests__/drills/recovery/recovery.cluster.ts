@@ -1,7 +1,7 @@
 // A cluster on AWS must recover by itself when its processes, machines and networks fail.
 import { declareOnly } from "../../../development/package/declare-services";
-import { bootVerdict } from "../../../tools/simulation/lab/boot-verdict";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { bootVerdict } from "../../../simulation/lab/boot-verdict";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { DRILLS } from ".";
 import { ChangingShop, SMALL_SHOP } from "../changes/changing-shop";
 import { describeCluster, lab, type RunOptions } from "../harness";

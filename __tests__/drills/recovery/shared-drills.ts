@@ -1,4 +1,4 @@
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import type { LabMachine } from "../../../simulation/lab/machine";
 import type { LabCluster } from "../lab-cluster";
 import { SCENARIOS } from "../scenarios";
 import type { Testbed } from "../scenarios/scenario";

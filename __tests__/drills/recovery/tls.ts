@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab/machine";
+import { within } from "../../../simulation/lab/within";
 import type { Drill } from "../harness";
 import { bash, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";

@@ -3,9 +3,9 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { ArtifactSource } from "../../../lib/machine/artifact-source";
 import type { NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
-import { KEY_FILE, signRepository } from "../../../tools/simulation/lab/programs/package/apt-repository";
-import { buildDeb } from "../../../tools/simulation/lab/programs/package/deb";
-import type { Route } from "../../../tools/simulation/lab/programs/package/stand-ins";
+import { KEY_FILE, signRepository } from "../../../simulation/lab/programs/package/apt-repository";
+import { buildDeb } from "../../../simulation/lab/programs/package/deb";
+import type { Route } from "../../../simulation/lab/programs/package/stand-ins";
 import type { RefusalWorld } from "./refusal";
 
 /** A package from an apt repository, as an artifact source for a stack. */

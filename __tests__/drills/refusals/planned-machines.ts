@@ -9,7 +9,7 @@ import { MesosCluster } from "../../../lib/mesos/cluster/aws/mesos-cluster";
 import type { MesosClusterProps } from "../../../lib/mesos/cluster/aws/cluster-props";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
 import { Network } from "../../../lib/network/network";
-import { readSynthesized } from "../../../tools/stacks/stack-files";
+import { readSynthesized } from "../../../client/stacks/stack-files";
 import { type InstanceTemplate, synthesizedMachines } from "../synthesized-user-data";
 
 /** Properties of a cluster in a stack. Its machines run Debian. By default there are one master and one agent. */

@@ -1,5 +1,5 @@
-import type { Lab } from "../../../tools/simulation/lab/index";
-import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
+import type { Lab } from "../../../simulation/lab/index";
+import type { StandInArtifacts } from "../../../simulation/lab/stand-in-artifacts";
 import type { Drill } from "../harness";
 
 /** Lab, stand-ins and address range for a refusal. */

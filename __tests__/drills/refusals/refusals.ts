@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ArtifactSource } from "../../../lib/machine/artifact-source";
-import type { Route } from "../../../tools/simulation/lab/programs/package/stand-ins";
+import type { Route } from "../../../simulation/lab/programs/package/stand-ins";
 import { aptSource, expiredRepository, foreignProgram, lacksLibrary, mesosOf } from "./bad-artifacts";
 import type { Refusal } from "./refusal";
 import { delayedBoot, refusedBoot } from "./refused-boot";

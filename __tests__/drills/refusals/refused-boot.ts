@@ -1,8 +1,8 @@
 import { readKey } from "../../../lib/app/settings/read-settings";
 import type { NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
-import type { BootVerdict, NodeCheck } from "../../../tools/simulation/lab/boot-verdict";
-import type { Circumstances } from "../../../tools/simulation/lab/index";
+import type { BootVerdict, NodeCheck } from "../../../simulation/lab/boot-verdict";
+import type { Circumstances } from "../../../simulation/lab/index";
 import { planMachines, withFile } from "./planned-machines";
 import type { Refusal, RefusalWorld } from "./refusal";
 import { RefusedMachine } from "./refused-machine";

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { bootVerdict, type BootVerdict } from "../../../tools/simulation/lab/boot-verdict";
-import type { Circumstances, Lab, LabCommandResult, LabMachine } from "../../../tools/simulation/lab/index";
-import { within } from "../../../tools/simulation/lab/within";
+import { bootVerdict, type BootVerdict } from "../../../simulation/lab/boot-verdict";
+import type { Circumstances, Lab, LabCommandResult, LabMachine } from "../../../simulation/lab/index";
+import { within } from "../../../simulation/lab/within";
 import { createInstance } from "../create-instance";
 import { bash, runScript } from "../lab-cluster";
 import { fileArguments, RECEIVE_FILES } from "../receive-files";
@@ -16,7 +16,7 @@ const BIN = "/opt/cdktf-mesos/bin";
 const LOOK_AGAIN_MS = 250;
 
 /** Script that Packer runs on a machine before it makes an image. */
-const PREPARE_IMAGE = readFileSync(join(__dirname, "../../../tools/machine-image/prepare-image"), "utf8");
+const PREPARE_IMAGE = readFileSync(join(__dirname, "../../../cli/machine-image/prepare-image"), "utf8");
 
 /** A machine that a refusal has booted. */
 export class RefusedMachine {

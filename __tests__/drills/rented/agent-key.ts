@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { makeKeyPair } from "../../../tools/simulation/aws/account/key-pair";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { OWN_KEYS } from "../../../tools/simulation/terraform/prepare-connections";
+import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
+import type { LabMachine } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { OWN_KEYS } from "../../../simulation/terraform/prepare-connections";
 import { runScript } from "../lab-cluster";
 
 /**

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readmeProgram } from "../../../development/package/project";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { describeStory, lab, type Steps } from "../harness";
 import { placeOrder } from "../hosts/monitoring-page";

@@ -1,4 +1,4 @@
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { mustSucceed } from "../lab-cluster";
 import { requireText } from "../require-text";
 import type { Shell } from "./shell";

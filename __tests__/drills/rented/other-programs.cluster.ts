@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { build, keyOf, prepareCache } from "../../../tools/simulation/lab/cache";
-import { RESOLVER } from "../../../tools/simulation/lab/cloud-init-seed";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { build, keyOf, prepareCache } from "../../../simulation/lab/cache";
+import { RESOLVER } from "../../../simulation/lab/cloud-init-seed";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
 import { publishHello } from "../everyday/hello";
 import { changedLines } from "../changed-lines";
 import { useProgram } from "../edit-project";
@@ -21,7 +21,7 @@ import { rentedLab } from "./rented-lab";
 import { DEPLOY, DESTROY, type Shell, shellOf } from "./shell";
 
 /** The folder `packages`, from that of the lab. */
-const PACKAGES = "../../../__tests__/drills/rented/packages";
+const PACKAGES = "../../__tests__/drills/rented/packages";
 const REPOSITORIES = "artifacts.lab.internal/owner";
 
 /** Lines of a footprint that the upgrade changes. `checkUpgraded` looks at them more closely. */

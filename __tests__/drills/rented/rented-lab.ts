@@ -1,6 +1,6 @@
-import { installPackages } from "../../../tools/simulation/lab/host";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { installPackages } from "../../../simulation/lab/host";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { lab, type Machines } from "../harness";
 import type { LabNeeds } from "../harness/lab";
 

@@ -1,4 +1,4 @@
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { refusePasswords } from "../applications/application-stack";
 
 /**

@@ -1,7 +1,7 @@
-import { bootPlainMachine } from "../../../tools/simulation/lab/plain-machine";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import { bootPlainMachine } from "../../../simulation/lab/plain-machine";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { describeStory, type Steps } from "../harness";
 import { placeOrder } from "../hosts/monitoring-page";

@@ -1,12 +1,12 @@
 import * as path from "node:path";
-import { build, cacheDirectory, keyOf } from "../../../tools/simulation/lab/cache";
-import { installPackages, prepareHost } from "../../../tools/simulation/lab/host";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { build, cacheDirectory, keyOf } from "../../../simulation/lab/cache";
+import { installPackages, prepareHost } from "../../../simulation/lab/host";
+import { isOnPath } from "../../../client/terminal/find-program";
 import type { RunOptions } from "../harness";
 import { buildImages, type BuiltImage } from "../images/image-layout";
 
 /** The folder `sdks`, from that of the lab. */
-const SDKS = "../../../__tests__/drills/roles/sdks";
+const SDKS = "../../__tests__/drills/roles/sdks";
 
 const DOWNLOADS = path.join(cacheDirectory(process.env), `aws-sdks-${keyOf([SDKS])}`);
 

@@ -14,8 +14,8 @@ import {
   TaskSecret,
   VolumeBackup,
 } from "../../../lib";
-import { iamArn } from "../../../tools/simulation/aws/provider/aws/naming";
-import { REGION } from "../../../tools/simulation/lab/iam";
+import { iamArn } from "../../../simulation/aws/provider/aws/naming";
+import { REGION } from "../../../simulation/lab/iam";
 import { type Declared, VOLUME } from "./declared";
 
 const ACTIONS = ["s3:ListBucket", "s3:GetBucketLocation", "s3:GetObject", "s3:PutObject", "s3:DeleteObject"];

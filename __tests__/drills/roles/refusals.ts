@@ -1,10 +1,10 @@
 /** Drills in which others get nothing. All requests come from the lab's machines, and stay in its network. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { iamArn } from "../../../tools/simulation/aws/provider/aws/naming";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { type Credentials, REGION, type Session } from "../../../tools/simulation/lab/iam";
-import { METADATA_ADDRESS } from "../../../tools/simulation/lab/metadata-service";
+import { iamArn } from "../../../simulation/aws/provider/aws/naming";
+import type { LabMachine } from "../../../simulation/lab";
+import { type Credentials, REGION, type Session } from "../../../simulation/lab/iam";
+import { METADATA_ADDRESS } from "../../../simulation/lab/metadata-service";
 import { asTask, mustSucceed, runScript } from "../lab-cluster";
 import { CLIENTS } from "./declared";
 import { untilExpired, writesTo } from "./renewals";

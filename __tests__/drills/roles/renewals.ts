@@ -1,7 +1,7 @@
 /** Drills in which programs keep their roles. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Session } from "../../../tools/simulation/lab/iam";
-import { within } from "../../../tools/simulation/lab/within";
+import type { Session } from "../../../simulation/lab/iam";
+import { within } from "../../../simulation/lab/within";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { CLIENTS, VOLUME } from "./declared";
 import { command, type RoleStack, SESSION_SEC } from "./role-stack";

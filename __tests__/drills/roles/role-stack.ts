@@ -1,8 +1,8 @@
-import type { Lab } from "../../../tools/simulation/lab";
-import type { Iam } from "../../../tools/simulation/lab/iam";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab } from "../../../simulation/lab";
+import type { Iam } from "../../../simulation/lab/iam";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { useProgram } from "../edit-project";
 import type { RunOptions } from "../harness";
 import { pullName } from "../images/image-layout";

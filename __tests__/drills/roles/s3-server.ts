@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Server } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { type Access, type Iam, REGION, type Session } from "../../../tools/simulation/lab/iam";
-import { xml } from "../../../tools/simulation/lab/sts";
+import { type Access, type Iam, REGION, type Session } from "../../../simulation/lab/iam";
+import { xml } from "../../../simulation/lab/sts";
 
 /** A request that was allowed. */
 export interface S3Request {

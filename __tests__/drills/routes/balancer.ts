@@ -1,6 +1,6 @@
 import type * as net from "node:net";
 import { ROUTER_HEALTH_PATH } from "../../../lib/contracts/router";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { request } from "./request";
 
 const [CHECK_MS, TIMEOUT_MS, CHECKS] = [10_000, 5_000, 2];

@@ -1,7 +1,7 @@
 // Changes and failures on hosts of your own, while clients send requests through a load balancer.
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabMachine } from "../../../simulation/lab";
+import { within } from "../../../simulation/lab/within";
 import { describeCluster, type Drill, lab } from "../harness";
 import { changedSince, footprints } from "../hosts/footprint";
 import { buildImages } from "../images/image-layout";

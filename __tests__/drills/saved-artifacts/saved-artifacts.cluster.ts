@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import { describeStory, lab, type RunOptions, type Steps } from "../harness";

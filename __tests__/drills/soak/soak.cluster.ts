@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabMachine } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../simulation/lab";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import { mainProcess } from "../recovery/recoveries";
 import { runsOn } from "../jobs/runs";

@@ -1,4 +1,4 @@
-import type { Task } from "../../../tools/simulation/mesos/cluster-state";
+import type { Task } from "../../../simulation/mesos/cluster-state";
 
 /** The copy that a task is: its id without the generation. */
 export function copyOf({ info }: Pick<Task, "info">): string {

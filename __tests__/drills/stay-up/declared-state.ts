@@ -3,7 +3,7 @@ import {
   type Framework,
   isLive,
   type Task,
-} from "../../../tools/simulation/mesos/cluster-state";
+} from "../../../simulation/mesos/cluster-state";
 import { copyOf, definitionOf } from "./copy";
 import { definitions, hashOf, type Service } from "./service";
 

@@ -1,6 +1,6 @@
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
-import type { Fault } from "../../../tools/simulation/rehearsal/mesos/faults";
-import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import { eventually } from "../../../simulation/aws/account/eventually";
+import type { Fault } from "../../../simulation/rehearsal/mesos/faults";
+import { LAUNCHER } from "../../simulation/rehearsal/shipped-launcher";
 import type { Drill } from "../harness";
 import { copyOf } from "./copy";
 import { isWell } from "./declared-state";

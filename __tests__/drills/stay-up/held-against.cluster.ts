@@ -1,6 +1,6 @@
 // Plants faults, to prove that the checks of the other drills notice them.
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
-import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import { eventually } from "../../../simulation/aws/account/eventually";
+import { LAUNCHER } from "../../simulation/rehearsal/shipped-launcher";
 import { describeCluster, type Drill } from "../harness";
 import { stayUp } from "./definition";
 import { service } from "./service";

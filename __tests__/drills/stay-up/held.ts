@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { NodeCluster } from "../../tools/simulation/rehearsal/node-cluster";
-import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import type { NodeCluster } from "../../simulation/rehearsal/node-cluster";
+import { LAUNCHER } from "../../simulation/rehearsal/shipped-launcher";
 import { definitionOf } from "./copy";
 import type { Held, Installed } from "./declared-state";
 

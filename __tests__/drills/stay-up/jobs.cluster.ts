@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
-import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
-import type { JobState } from "../../../tools/cluster-client/jobs";
+import { eventually } from "../../../simulation/aws/account/eventually";
+import { isLive, type Task } from "../../../simulation/mesos/cluster-state";
+import type { JobState } from "../../../client/cluster/jobs";
 import { installWords, shellTask } from "../../support/hand-made-tasks";
-import { LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import { LAUNCHER } from "../../simulation/rehearsal/shipped-launcher";
 import { describeCluster } from "../harness";
 import { stayUp } from "./definition";
 import { END_PIPE } from "./service";

@@ -1,4 +1,4 @@
-import { type ClusterState, liveTasks, type Task } from "../../../tools/simulation/mesos/cluster-state";
+import { type ClusterState, liveTasks, type Task } from "../../../simulation/mesos/cluster-state";
 import { copyOf, definitionOf } from "./copy";
 
 /**

@@ -1,4 +1,4 @@
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { eventually } from "../../../simulation/aws/account/eventually";
 import type { Row } from "./events";
 import { service } from "./service";
 import type { StayUpCluster } from "./stay-up-cluster";

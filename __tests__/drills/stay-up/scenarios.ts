@@ -1,6 +1,6 @@
 import { SCENARIOS } from "../scenarios";
 import type { Scenario, Testbed } from "../scenarios/scenario";
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { eventually } from "../../../simulation/aws/account/eventually";
 import type { Drill } from "../harness";
 import { service } from "./service";
 import type { StayUpCluster } from "./stay-up-cluster";

@@ -1,17 +1,17 @@
 import type { Version } from "../../../lib/contracts/requests/deploys";
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { eventually } from "../../../simulation/aws/account/eventually";
 import {
   type ClusterState,
   knownAgents,
   liveTasks,
   type Task,
-} from "../../../tools/simulation/mesos/cluster-state";
-import { type Fault, type Faults, planFaults } from "../../../tools/simulation/rehearsal/mesos/faults";
+} from "../../../simulation/mesos/cluster-state";
+import { type Fault, type Faults, planFaults } from "../../../simulation/rehearsal/mesos/faults";
 import { installWords } from "../../support/hand-made-tasks";
-import type { NodeCluster } from "../../tools/simulation/rehearsal/node-cluster";
-import { installLauncher, LAUNCHER } from "../../tools/simulation/rehearsal/shipped-launcher";
+import type { NodeCluster } from "../../simulation/rehearsal/node-cluster";
+import { installLauncher, LAUNCHER } from "../../simulation/rehearsal/shipped-launcher";
 import type { RehearsalPlace } from "../harness/rehearsal";
 import { copyOf } from "./copy";
 import { differences } from "./declared-state";

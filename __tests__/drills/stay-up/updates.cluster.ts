@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { eventually } from "../../../tools/simulation/aws/account/eventually";
-import type { ClusterState, Task } from "../../../tools/simulation/mesos/cluster-state";
+import { eventually } from "../../../simulation/aws/account/eventually";
+import type { ClusterState, Task } from "../../../simulation/mesos/cluster-state";
 import { describeCluster, type Drill } from "../harness";
 import { stayUp } from "./definition";
 import { copyOf, definitionOf } from "./copy";

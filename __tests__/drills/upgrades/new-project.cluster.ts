@@ -2,11 +2,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { extractCommit } from "../../../development/package/extract-commit";
-import { cacheDirectory } from "../../../tools/simulation/lab/cache";
-import { installPackages } from "../../../tools/simulation/lab/host";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { cacheDirectory } from "../../../simulation/lab/cache";
+import { installPackages } from "../../../simulation/lab/host";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { boxImage } from "../../cycle/containers/box-image";
 import { BOX } from "../../cycle/containers/tasks";
 import { Browser } from "../applications/browser";

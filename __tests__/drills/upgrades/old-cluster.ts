@@ -1,10 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { checkOutRelease } from "../../../development/package/extract-commit";
-import type { Lab } from "../../../tools/simulation/lab";
-import type { CommandRun } from "../../../tools/simulation/project/command-run";
-import type { RunOptions, SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { printable } from "../../../tools/terminal/printable";
+import type { Lab } from "../../../simulation/lab";
+import type { CommandRun } from "../../../simulation/project/command-run";
+import type { RunOptions, SimulatedProject } from "../../../simulation/project/simulated-project";
+import { printable } from "../../../client/terminal/printable";
 import { LabCluster } from "../lab-cluster";
 
 /** This work tree. */

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { updateApp } from "../../../development/package/update-app";
-import { openRoutes } from "../../../tools/simulation/lab/open-routes";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
-import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
-import { Shopper } from "../../tools/sock-shop/shopper";
+import { openRoutes } from "../../../simulation/lab/open-routes";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
+import { readCdktfJson } from "../../../client/stacks/cdktf-json";
+import { Shopper } from "../../cli/sock-shop/shopper";
 import { changeContext } from "../edit-project";
 import type { Step } from "../harness";
 import { mustSucceed } from "../lab-cluster";

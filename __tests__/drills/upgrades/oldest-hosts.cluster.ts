@@ -1,7 +1,7 @@
 // The first release for hosts of your own: it has installed Docker, and Prometheus has its history in its container.
 import { SECOND_RELEASE } from "../../../development/package/extract-commit";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { within } from "../../../tools/simulation/lab/within";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { within } from "../../../simulation/lab/within";
 import { MONITORING_LAB } from "../alerts/monitoring-lab";
 import { describeCluster, type RunOptions } from "../harness";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";

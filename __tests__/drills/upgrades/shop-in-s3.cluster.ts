@@ -1,8 +1,8 @@
 // The previous release's shop without a version. With its states in S3 it got the oldest defaults: no volumes, routes or protection.
-import { cpSync, rmSync } from "node:fs";
+import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { APP, PROGRAMS } from "../../../development/package/extract-commit";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { S3_LOGIN, SimulatedS3 } from "../../support/simulated-s3";
 import { describeCluster, lab, type RunOptions } from "../harness";
 import { changingNothing, DEPLOY, migrationDrills } from "./migration-drills";
@@ -65,8 +65,9 @@ async function play(shop: ShopInS3): Promise<void> {
 /** A colleague who has not pulled yet finds the migrated states in S3. */
 async function deployOldCode(shop: ShopInS3): Promise<void> {
   for (const entry of [...APP, ...PROGRAMS].filter((name) => name !== "cdktf.json")) {
-    rmSync(join(shop.project.project, entry), { recursive: true });
-    cpSync(join(shop.release, entry), join(shop.project.project, entry), { recursive: true });
+    rmSync(join(shop.project.project, entry), { recursive: true, force: true });
+    if (existsSync(join(shop.release, entry)))
+      cpSync(join(shop.release, entry), join(shop.project.project, entry), { recursive: true });
   }
   try {
     await changingNothing(shop, async () => {

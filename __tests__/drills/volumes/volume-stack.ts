@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { settingEnvName } from "../../../lib/app/settings/schema";
-import type { Lab, LabMachine } from "../../../tools/simulation/lab";
-import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { stageProject } from "../../../tools/simulation/project/staged-project";
-import type { CloudObject } from "../../../tools/simulation/aws/provider";
+import type { Lab, LabMachine } from "../../../simulation/lab";
+import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
+import type { SimulatedProject } from "../../../simulation/project/simulated-project";
+import { stageProject } from "../../../simulation/project/staged-project";
+import type { CloudObject } from "../../../simulation/aws/provider";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import { type ClusterDefinition, lab, type RunOptions } from "../harness";

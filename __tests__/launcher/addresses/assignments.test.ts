@@ -4,7 +4,7 @@ import {
   merged,
   parseAssignments,
   withNames,
-} from "../../../launcher/addresses/assignments";
+} from "../../../machines/launcher/addresses/assignments";
 
 const at = (name: string, address: string, since = 1) => ({ name, address, since });
 

@@ -1,13 +1,13 @@
-import { oneRequest } from "../../../launcher/api/one-request";
-import { LABELS } from "../../../launcher/model/definition";
-import { printDependents } from "../../../tools/cluster-client/service-control";
-import { print } from "../../../tools/terminal/print";
+import { oneRequest } from "../../../machines/launcher/api/one-request";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { printDependents } from "../../../client/cluster/service-control";
+import { print } from "../../../client/terminal/print";
 import { answerRequests } from "../../support/fake-launcher";
 import { definitionOf, jobRecord } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
-jest.mock("../../../tools/cluster-client/launcher/sessions");
-jest.mock("../../../tools/terminal/print");
+jest.mock("../../../client/cluster/launcher/sessions");
+jest.mock("../../../client/terminal/print");
 
 const TASK = "web-1-20260101000000";
 

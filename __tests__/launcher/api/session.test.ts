@@ -1,7 +1,7 @@
-import type { Handlers } from "../../../launcher/api/handler";
-import { HANDLERS } from "../../../launcher/api/handlers";
-import { ApiSession } from "../../../launcher/api/session";
-import { withoutLauncher } from "../../../launcher/system/control-socket";
+import type { Handlers } from "../../../machines/launcher/api/handler";
+import { HANDLERS } from "../../../machines/launcher/api/handlers";
+import { ApiSession } from "../../../machines/launcher/api/session";
+import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { FORMAT } from "../../../lib/contracts/format";
 import type { Requests } from "../../../lib/contracts/requests";
 import { TestHost } from "../support/test-host";

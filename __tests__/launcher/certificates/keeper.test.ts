@@ -1,5 +1,5 @@
-import { beginTry, noTries, parseTries } from "../../../launcher/certificates/rules";
-import { idOf } from "../../../launcher/routes/router";
+import { beginTry, noTries, parseTries } from "../../../machines/launcher/certificates/rules";
+import { idOf } from "../../../machines/launcher/routes/router";
 import { NAME, SimulatedMaster, STATE } from "./simulated-master";
 
 const TRIED = `${STATE}/tried/${NAME}`;

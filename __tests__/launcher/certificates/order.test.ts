@@ -1,5 +1,5 @@
-import { order } from "../../../launcher/certificates/order";
-import { propagationSec } from "../../../launcher/certificates/propagation";
+import { order } from "../../../machines/launcher/certificates/order";
+import { propagationSec } from "../../../machines/launcher/certificates/propagation";
 import { NAME, SimulatedMaster } from "./simulated-master";
 
 describe("the wait for a DNS record", () => {

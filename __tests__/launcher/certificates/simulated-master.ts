@@ -1,6 +1,6 @@
-import { Keeper, uncertified } from "../../../launcher/certificates/keeper";
-import { Master } from "../../../launcher/certificates/master";
-import type { RunOptions } from "../../../launcher/system/ports";
+import { Keeper, uncertified } from "../../../machines/launcher/certificates/keeper";
+import { Master } from "../../../machines/launcher/certificates/master";
+import type { RunOptions } from "../../../machines/launcher/system/ports";
 import { TestHost } from "../support/test-host";
 
 export const NAME = "shop.test";

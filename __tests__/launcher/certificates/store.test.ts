@@ -1,10 +1,10 @@
 import { createPublicKey } from "node:crypto";
-import { deriveKeys } from "../../../launcher/certificates/keys";
+import { deriveKeys } from "../../../machines/launcher/certificates/keys";
 import {
   formatCertificates,
   mergeCertificates,
   parseCertificates,
-} from "../../../launcher/certificates/store";
+} from "../../../machines/launcher/certificates/store";
 
 describe("the keys of routes", () => {
   // Recorded with openssl; stored certificates must stay in use.

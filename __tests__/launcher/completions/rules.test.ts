@@ -1,8 +1,13 @@
-import { completes, latestOf, type Shared } from "../../../launcher/completions/rules";
-import { parseShared, sharedText } from "../../../launcher/completions/shared-file";
-import { type Completion, writeCompletion } from "../../../launcher/model/completion";
-import { type Installed, readService, type Service, type Wanted } from "../../../launcher/model/declared";
-import { type Task, viewOf } from "../../../launcher/model/view";
+import { completes, latestOf, type Shared } from "../../../machines/launcher/completions/rules";
+import { parseShared, sharedText } from "../../../machines/launcher/completions/shared-file";
+import { type Completion, writeCompletion } from "../../../machines/launcher/model/completion";
+import {
+  type Installed,
+  readService,
+  type Service,
+  type Wanted,
+} from "../../../machines/launcher/model/declared";
+import { type Task, viewOf } from "../../../machines/launcher/model/view";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -1,6 +1,6 @@
-import { EventReader } from "../../../launcher/events/event-files";
-import { MOVING_LABEL } from "../../../launcher/model/framework-info";
-import { recordReader } from "../../../launcher/system/node-mesos";
+import { EventReader } from "../../../machines/launcher/events/event-files";
+import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
+import { recordReader } from "../../../machines/launcher/system/node-mesos";
 import { definitionOf, frameworkJson, taskJson } from "../support/mesos-state";
 import { RunningLauncher } from "./running-launcher";
 

@@ -1,10 +1,10 @@
-import type { Command } from "../../../launcher/commands/command";
-import { AGENT_COMMANDS } from "../../../launcher/commands/agents";
-import { LABELS } from "../../../launcher/model/definition";
-import { FRAMEWORK_NAME, MOVING_LABEL } from "../../../launcher/model/framework-info";
-import type { FrameworkJson, MasterState } from "../../../launcher/model/mesos-json";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { AGENT_COMMANDS } from "../../../machines/launcher/commands/agents";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { FRAMEWORK_NAME, MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
+import type { FrameworkJson, MasterState } from "../../../machines/launcher/model/mesos-json";
 import { routed, RoutedHost } from "../routes/routed-host";
-import { changeMarks } from "../../../launcher/routes/marks";
+import { changeMarks } from "../../../machines/launcher/routes/marks";
 import { agentJson, frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 
 const ADDRESS = "10.0.1.1";

@@ -1,12 +1,12 @@
-import type { Launcher, Part, Update } from "../../../launcher/daemon/part";
-import type { ClusterEvent } from "../../../launcher/events/event";
-import { EventReader, EventWriter } from "../../../launcher/events/event-files";
-import { eventsPart } from "../../../launcher/events/recorder";
-import { readServices } from "../../../launcher/model/declared";
-import { MOVING_LABEL } from "../../../launcher/model/framework-info";
-import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
-import type { MasterState } from "../../../launcher/model/mesos-json";
-import { type Task, viewOf } from "../../../launcher/model/view";
+import type { Launcher, Part, Update } from "../../../machines/launcher/daemon/part";
+import type { ClusterEvent } from "../../../machines/launcher/events/event";
+import { EventReader, EventWriter } from "../../../machines/launcher/events/event-files";
+import { eventsPart } from "../../../machines/launcher/events/recorder";
+import { readServices } from "../../../machines/launcher/model/declared";
+import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
+import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
+import type { MasterState } from "../../../machines/launcher/model/mesos-json";
+import { type Task, viewOf } from "../../../machines/launcher/model/view";
 import { attempt, TASK } from "../reports/support";
 import {
   agentJson,

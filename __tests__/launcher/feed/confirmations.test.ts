@@ -1,9 +1,9 @@
-import { followFeed } from "../../../agent/feed/follow";
-import { COMMANDS } from "../../../launcher/commands";
-import type { Command } from "../../../launcher/commands/command";
-import { laggardsFile } from "../../../launcher/feed/laggards";
-import { LABELS } from "../../../launcher/model/definition";
-import { REPLICAS } from "../../../launcher/routes/tables";
+import { followFeed } from "../../../machines/agent/feed/follow";
+import { COMMANDS } from "../../../machines/launcher/commands";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { laggardsFile } from "../../../machines/launcher/feed/laggards";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { REPLICAS } from "../../../machines/launcher/routes/tables";
 import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { AWAIT_ROUTES } from "../routes/awaited-routes";

@@ -1,6 +1,6 @@
-import { readService } from "../../../launcher/model/declared";
-import { derive } from "../../../launcher/model/derivation";
-import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
+import { readService } from "../../../machines/launcher/model/declared";
+import { derive } from "../../../machines/launcher/model/derivation";
+import { chooseVersion, readImages } from "../../../client/cluster/image-versions";
 import { Master, SILENT, uploaded, UPLOADS, withReplicas } from "../services/master";
 import { jobRecord, specOf } from "../support/mesos-state";
 

@@ -1,7 +1,7 @@
-import { noteJobVersion } from "../../../launcher/commands/images/versions";
-import { derive } from "../../../launcher/model/derivation";
+import { noteJobVersion } from "../../../machines/launcher/commands/images/versions";
+import { derive } from "../../../machines/launcher/model/derivation";
 import { sha256 } from "../../../lib/private/hash";
-import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
+import { chooseVersion, readImages } from "../../../client/cluster/image-versions";
 import { FIRST, Master, SECOND, uploaded } from "../services/master";
 import { jobRecord, specOf } from "../support/mesos-state";
 

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { bundledLibrary, programText } from "../../../lib/machine/programs";
 import { directoryHash } from "../../../lib/machine/script-directory";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
-import { stageLibrary } from "../../../tools/new-project/stage";
+import { stageLibrary } from "../../../cli/new-project/stage";
 import { Sandbox } from "../../rootfs/sandbox";
 
 const REPOSITORY = join(__dirname, "../../..");
@@ -17,12 +17,12 @@ describe("the launcher's bundle", () => {
   beforeEach(() => {
     clone = new Sandbox();
     for (const path of [
-      "launcher",
-      "agent",
+      "machines",
       "lib/mesos/launcher",
       "lib/machine/rootfs",
       "lib/contracts",
-      "tools",
+      "client",
+      "cli/migration",
       "tsconfig.json",
     ])
       cpSync(join(REPOSITORY, path), clone.path(path), { recursive: true });
@@ -34,7 +34,7 @@ describe("the launcher's bundle", () => {
   afterEach(() => clone.remove());
 
   async function build(): Promise<string> {
-    const program = 'process.stdout.write(require("./launcher/bundle.js").builtFolder())';
+    const program = 'process.stdout.write(require("./machines/bundle.js").builtFolder())';
     return (await promisify(execFile)(process.execPath, ["-e", program], { cwd: clone.directory })).stdout;
   }
 
@@ -46,9 +46,9 @@ describe("the launcher's bundle", () => {
   });
 
   it.each([
-    ["launcher/main.ts", "process.title = 'changed';"],
-    ["agent/main.ts", "process.title = 'changed';"],
-    ["tools/cluster-client/steps/main.ts", "process.title = 'changed';"],
+    ["machines/launcher/main.ts", "process.title = 'changed';"],
+    ["machines/agent/main.ts", "process.title = 'changed';"],
+    ["client/cluster/steps/main.ts", "process.title = 'changed';"],
     [FORMAT, "Object.freeze(LABELS);"],
     ["lib/mesos/launcher/lib/count-failures", "# changed"],
   ])("is built again when %s changes", async (file, line) => {
@@ -60,7 +60,7 @@ describe("the launcher's bundle", () => {
 
   it("refuses an import whose changes it would miss", async () => {
     clone.write("lib/other.ts", "process.title = 'other';\n");
-    appendFileSync(clone.path("launcher/main.ts"), 'import "../lib/other";\n');
+    appendFileSync(clone.path("machines/launcher/main.ts"), 'import "../lib/other";\n');
 
     await expect(build()).rejects.toThrow(/the launcher must import only from .*, got lib\/other.ts/);
   });

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { COMMANDS } from "../../../launcher/commands";
-import { installLauncher } from "../../../launcher/commands/install/install-launcher";
-import { pathsOf } from "../../../launcher/model/paths";
-import type { Finished } from "../../../launcher/system/ports";
+import { COMMANDS } from "../../../machines/launcher/commands";
+import { installLauncher } from "../../../machines/launcher/commands/install/install-launcher";
+import { pathsOf } from "../../../machines/launcher/model/paths";
+import type { Finished } from "../../../machines/launcher/system/ports";
 import { TestHost } from "../support/test-host";
 
 export const ROOT = "/opt/cdktf-mesos/launcher";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "../../../development/package/extract-commit";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
-import { makeKeyPair } from "../../../tools/simulation/aws/account/key-pair";
+import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
 import { Sandbox, shipped } from "../../rootfs/sandbox";
 import { sshInto } from "../../support/login-shells";
 

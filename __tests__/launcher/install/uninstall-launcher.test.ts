@@ -1,5 +1,5 @@
-import { COMMANDS } from "../../../launcher/commands";
-import type { Command } from "../../../launcher/commands/command";
+import { COMMANDS } from "../../../machines/launcher/commands";
+import type { Command } from "../../../machines/launcher/commands/command";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { Master, ROOT, UNITS } from "./master";
 

@@ -2,11 +2,11 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import fc from "fast-check";
-import { checkSchedule, localText, nextTime } from "../../../launcher/jobs/calendar";
-import { nodeProcesses } from "../../../launcher/system/node-processes";
-import type { Processes } from "../../../launcher/system/ports";
+import { checkSchedule, localText, nextTime } from "../../../machines/launcher/jobs/calendar";
+import { nodeProcesses } from "../../../machines/launcher/system/node-processes";
+import type { Processes } from "../../../machines/launcher/system/ports";
 import { calendarFault } from "../../../lib/mesos/workloads/jobs/calendar-event";
-import { shellWord } from "../../../tools/terminal/shell-word";
+import { shellWord } from "../../../client/terminal/shell-word";
 
 const YEAR = 2027;
 

@@ -1,9 +1,9 @@
-import { readJob } from "../../../launcher/jobs/job-files";
+import { readJob } from "../../../machines/launcher/jobs/job-files";
 import { generationAt } from "../../../lib/contracts/generation";
-import type { Command } from "../../../launcher/commands/command";
-import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
-import { labelOf, type TaskInfo } from "../../../launcher/model/definition";
-import { refusalsFile } from "../../../launcher/protection/refusals";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { JOB_COMMANDS } from "../../../machines/launcher/commands/jobs";
+import { labelOf, type TaskInfo } from "../../../machines/launcher/model/definition";
+import { refusalsFile } from "../../../machines/launcher/protection/refusals";
 import { logText } from "../../../lib/contracts/requests/logs";
 import { sha256 } from "../../../lib/private/hash";
 import {

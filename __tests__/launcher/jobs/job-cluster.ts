@@ -1,11 +1,16 @@
-import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../../../launcher/daemon/part";
-import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
-import { JobRunner } from "../../../launcher/jobs/job-runner";
-import { parseRuns } from "../../../launcher/jobs/runs";
-import { leads } from "../../../launcher/model/declared";
-import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
-import type { MasterState, StatusV1, TaskV1 } from "../../../launcher/model/mesos-json";
-import { type Task, type View, viewOf } from "../../../launcher/model/view";
+import type {
+  Launcher,
+  LaunchRequest,
+  LaunchResult,
+  RunResult,
+} from "../../../machines/launcher/daemon/part";
+import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
+import { JobRunner } from "../../../machines/launcher/jobs/job-runner";
+import { parseRuns } from "../../../machines/launcher/jobs/runs";
+import { leads } from "../../../machines/launcher/model/declared";
+import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
+import type { MasterState, StatusV1, TaskV1 } from "../../../machines/launcher/model/mesos-json";
+import { type Task, type View, viewOf } from "../../../machines/launcher/model/view";
 import {
   agentJson,
   definitionOf,

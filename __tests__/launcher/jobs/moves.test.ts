@@ -1,8 +1,8 @@
 /** Finished work still counts after a job or a service has moved. */
-import { COMMANDS } from "../../../launcher/commands";
-import type { Command } from "../../../launcher/commands/command";
-import { jobFile, readJob } from "../../../launcher/jobs/job-files";
-import { readCompletion, writeCompletion } from "../../../launcher/model/completion";
+import { COMMANDS } from "../../../machines/launcher/commands";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { jobFile, readJob } from "../../../machines/launcher/jobs/job-files";
+import { readCompletion, writeCompletion } from "../../../machines/launcher/model/completion";
 import { asDeploy } from "../support/as-deploy";
 import { jobSettings, specOf, volumeOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";

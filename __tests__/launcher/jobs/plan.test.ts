@@ -1,5 +1,11 @@
-import type { Job } from "../../../launcher/jobs/job-files";
-import { dueNow, type Plan, planOf, scheduleBase, withoutNeedlessTries } from "../../../launcher/jobs/plan";
+import type { Job } from "../../../machines/launcher/jobs/job-files";
+import {
+  dueNow,
+  type Plan,
+  planOf,
+  scheduleBase,
+  withoutNeedlessTries,
+} from "../../../machines/launcher/jobs/plan";
 import {
   describeRun,
   lineOf,
@@ -10,11 +16,11 @@ import {
   runsIn,
   succeededAt,
   withRun,
-} from "../../../launcher/jobs/runs";
-import { LABELS } from "../../../launcher/model/definition";
-import { parseTaskId } from "../../../launcher/model/ids";
-import type { StatusV1, TaskV1 } from "../../../launcher/model/mesos-json";
-import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
+} from "../../../machines/launcher/jobs/runs";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { parseTaskId } from "../../../machines/launcher/model/ids";
+import type { StatusV1, TaskV1 } from "../../../machines/launcher/model/mesos-json";
+import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
 
 /** Midnight of the day of all runs, in seconds since 1970. Other times are seconds after it. */
 const DAY = Date.UTC(2027, 0, 1) / 1000;

@@ -1,15 +1,15 @@
-import type { LaunchRequest, LaunchResult, Update } from "../../../launcher/daemon/part";
-import { Census } from "../../../launcher/jobs/census";
-import { Follower } from "../../../launcher/jobs/follower";
-import type { Job } from "../../../launcher/jobs/job-files";
-import { JobStore } from "../../../launcher/jobs/job-store";
-import { ListedRuns } from "../../../launcher/jobs/listed-runs";
-import { Planner } from "../../../launcher/jobs/planner";
-import { type Run, runId } from "../../../launcher/jobs/runs";
-import { isRefusal, Starter } from "../../../launcher/jobs/starter";
-import { LABELS } from "../../../launcher/model/definition";
-import type { FrameworkJson, GetTasks, MasterState } from "../../../launcher/model/mesos-json";
-import { type Task, type View, viewOf } from "../../../launcher/model/view";
+import type { LaunchRequest, LaunchResult, Update } from "../../../machines/launcher/daemon/part";
+import { Census } from "../../../machines/launcher/jobs/census";
+import { Follower } from "../../../machines/launcher/jobs/follower";
+import type { Job } from "../../../machines/launcher/jobs/job-files";
+import { JobStore } from "../../../machines/launcher/jobs/job-store";
+import { ListedRuns } from "../../../machines/launcher/jobs/listed-runs";
+import { Planner } from "../../../machines/launcher/jobs/planner";
+import { type Run, runId } from "../../../machines/launcher/jobs/runs";
+import { isRefusal, Starter } from "../../../machines/launcher/jobs/starter";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import type { FrameworkJson, GetTasks, MasterState } from "../../../machines/launcher/model/mesos-json";
+import { type Task, type View, viewOf } from "../../../machines/launcher/model/view";
 import {
   agentJson,
   definitionOf,

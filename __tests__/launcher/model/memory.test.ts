@@ -1,8 +1,8 @@
-import { parseUpdate } from "../../../launcher/daemon/execute-output";
-import type { Update } from "../../../launcher/daemon/part";
-import { exceededLimit, parseLimitation, statusesOf } from "../../../launcher/model/memory";
-import type { TaskV1 } from "../../../launcher/model/mesos-json";
-import { detailsOf } from "../../../launcher/services/backoff";
+import { parseUpdate } from "../../../machines/launcher/daemon/execute-output";
+import type { Update } from "../../../machines/launcher/daemon/part";
+import { exceededLimit, parseLimitation, statusesOf } from "../../../machines/launcher/model/memory";
+import type { TaskV1 } from "../../../machines/launcher/model/mesos-json";
+import { detailsOf } from "../../../machines/launcher/services/backoff";
 
 /** Mesos' message with version 2 of control groups. */
 const MESSAGE = "Memory limit exceeded: \nMEMORY STATISTICS post-OOM: \nanon: 1MB\nfile: 0B\nkernel: 8KB\n";

@@ -1,18 +1,18 @@
-import type { Context } from "../../../launcher/commands/command";
-import { scalar } from "../../../launcher/commands/one-off/definition";
-import { oneOffTask } from "../../../launcher/commands/one-off/one-off-task";
+import type { Context } from "../../../machines/launcher/commands/command";
+import { scalar } from "../../../machines/launcher/commands/one-off/definition";
+import { oneOffTask } from "../../../machines/launcher/commands/one-off/one-off-task";
 import {
   type CommandInfo,
   IMAGE_VOLUMES_PATH,
   LABELS,
   parseJson,
   type TaskInfo,
-} from "../../../launcher/model/definition";
-import { viewOf } from "../../../launcher/model/view";
-import { membersOf } from "../../../launcher/protection/members";
-import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
-import { permissionsOf } from "../../../launcher/protection/permissions";
-import type { Policy } from "../../../launcher/protection/policies";
+} from "../../../machines/launcher/model/definition";
+import { viewOf } from "../../../machines/launcher/model/view";
+import { membersOf } from "../../../machines/launcher/protection/members";
+import { servicesWithOneOffs, withOwnNetworks } from "../../../machines/launcher/protection/one-offs";
+import { permissionsOf } from "../../../machines/launcher/protection/permissions";
+import type { Policy } from "../../../machines/launcher/protection/policies";
 import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import {

@@ -1,9 +1,9 @@
-import { offersLock } from "../../../launcher/model/paths";
-import type { ProcessListener } from "../../../launcher/system/ports";
+import { offersLock } from "../../../machines/launcher/model/paths";
+import type { ProcessListener } from "../../../machines/launcher/system/ports";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import type { RunOnce } from "../../../lib/contracts/requests/run-once";
-import { Session } from "../../../tools/cluster-client/launcher/session";
-import { withoutLauncher } from "../../../launcher/system/control-socket";
+import { Session } from "../../../client/cluster/launcher/session";
+import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { serveFiles } from "../reports/support";
 import { channelTo } from "../support/in-process";
 import { agentJson, definitionOf, masterState } from "../support/mesos-state";

@@ -1,9 +1,9 @@
-import { startRun } from "../../../launcher/jobs/start-run";
-import { lineOf, runId } from "../../../launcher/jobs/runs";
-import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
-import { viewOf } from "../../../launcher/model/view";
-import { pinsPart } from "../../../launcher/pins/pinner";
-import { pinned, readPin, writePin } from "../../../launcher/pins/pins";
+import { startRun } from "../../../machines/launcher/jobs/start-run";
+import { lineOf, runId } from "../../../machines/launcher/jobs/runs";
+import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
+import { viewOf } from "../../../machines/launcher/model/view";
+import { pinsPart } from "../../../machines/launcher/pins/pinner";
+import { pinned, readPin, writePin } from "../../../machines/launcher/pins/pins";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { ScriptedLauncher, WITH_VOLUME } from "../support/scripted-launcher";

@@ -1,7 +1,7 @@
-import { readService } from "../../../launcher/model/declared";
-import { currentOf } from "../../../launcher/pins/current";
-import { readHistory } from "../../../launcher/pins/history";
-import { digestOf, writePin } from "../../../launcher/pins/pins";
+import { readService } from "../../../machines/launcher/model/declared";
+import { currentOf } from "../../../machines/launcher/pins/current";
+import { readHistory } from "../../../machines/launcher/pins/history";
+import { digestOf, writePin } from "../../../machines/launcher/pins/pins";
 import { pinWord } from "../../../lib/contracts/pin-format";
 import { Master, uploaded, UPLOADS, withReplicas } from "../services/master";
 

@@ -1,4 +1,4 @@
-import type { Member } from "../../../launcher/protection/members";
+import type { Member } from "../../../machines/launcher/protection/members";
 
 /** The agent of every `member`, unless `more` names another. */
 export const AGENT = "10.0.0.5";

@@ -1,6 +1,6 @@
-import type { Launcher } from "../../../launcher/daemon/part";
-import type { View } from "../../../launcher/model/view";
-import { Newcomers } from "../../../launcher/protection/newcomers";
+import type { Launcher } from "../../../machines/launcher/daemon/part";
+import type { View } from "../../../machines/launcher/model/view";
+import { Newcomers } from "../../../machines/launcher/protection/newcomers";
 
 const VIEW = {
   leader: { id: "leader", endpoint: "10.0.0.4:5050" },

@@ -1,12 +1,12 @@
-import { forMesos } from "../../../launcher/services/container-start";
-import type { Task, View, Visitor } from "../../../launcher/model/view";
-import { isAddress, type Member, membersOf } from "../../../launcher/protection/members";
+import { forMesos } from "../../../machines/launcher/services/container-start";
+import type { Task, View, Visitor } from "../../../machines/launcher/model/view";
+import { isAddress, type Member, membersOf } from "../../../machines/launcher/protection/members";
 import {
   type Addresses,
   addressesOf,
   type Permissions,
   permissionsOf,
-} from "../../../launcher/protection/permissions";
+} from "../../../machines/launcher/protection/permissions";
 import {
   amendedNames,
   isAnyProtected,
@@ -14,7 +14,7 @@ import {
   type Policy,
   type PolicyLink,
   readPolicy,
-} from "../../../launcher/protection/policies";
+} from "../../../machines/launcher/protection/policies";
 import { TestHost } from "../support/test-host";
 import { AGENT, member } from "./member";
 

@@ -1,11 +1,11 @@
-import { pathsOf } from "../../../launcher/model/paths";
-import type { View } from "../../../launcher/model/view";
-import { containerRules } from "../../../launcher/protection/container-rules";
-import { type Member, membersOf } from "../../../launcher/protection/members";
-import { addressesOf, permissionsOf } from "../../../launcher/protection/permissions";
-import { keepFormerLinks, type Policy, readPolicy } from "../../../launcher/protection/policies";
-import { isDeclared, refusalsIn, refusalText } from "../../../launcher/protection/refusals";
-import type { Files } from "../../../launcher/system/ports";
+import { pathsOf } from "../../../machines/launcher/model/paths";
+import type { View } from "../../../machines/launcher/model/view";
+import { containerRules } from "../../../machines/launcher/protection/container-rules";
+import { type Member, membersOf } from "../../../machines/launcher/protection/members";
+import { addressesOf, permissionsOf } from "../../../machines/launcher/protection/permissions";
+import { keepFormerLinks, type Policy, readPolicy } from "../../../machines/launcher/protection/policies";
+import { isDeclared, refusalsIn, refusalText } from "../../../machines/launcher/protection/refusals";
+import type { Files } from "../../../machines/launcher/system/ports";
 import { AGENT, member } from "./member";
 
 const link = (port: number) => ({ to: "db", protocol: "tcp", port }) as const;

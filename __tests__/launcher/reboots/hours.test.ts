@@ -1,4 +1,4 @@
-import { closedFor, zoneOfRegion } from "../../../launcher/reboots/hours";
+import { closedFor, zoneOfRegion } from "../../../machines/launcher/reboots/hours";
 
 it.each([
   ["02:00-05:00", "02:00:00", 0],

@@ -1,7 +1,7 @@
-import { LABELS } from "../../../launcher/model/definition";
-import { MOVING_LABEL } from "../../../launcher/model/framework-info";
-import type { FrameworkJson } from "../../../launcher/model/mesos-json";
-import * as commands from "../../../launcher/reboots/commands";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
+import type { FrameworkJson } from "../../../machines/launcher/model/mesos-json";
+import * as commands from "../../../machines/launcher/reboots/commands";
 import { agentJson, frameworkJson, taskJson, type TaskOptions } from "../support/mesos-state";
 import { AGENTS, MASTERS, TestMaster } from "./test-master";
 

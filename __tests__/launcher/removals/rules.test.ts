@@ -1,4 +1,4 @@
-import { isMissed, type Own, runsRemoved } from "../../../launcher/removals/rules";
+import { isMissed, type Own, runsRemoved } from "../../../machines/launcher/removals/rules";
 
 const SERVICE = { version: 10, owners: ["shop"] };
 const JOB = { version: "10", owners: [] };

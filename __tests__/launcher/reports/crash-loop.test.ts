@@ -1,6 +1,6 @@
-import { keepsCrashing } from "../../../launcher/commands/reports/crash-loop";
-import { NEW_RECORD } from "../../../launcher/model/record";
-import { withState } from "../../../launcher/services/backoff";
+import { keepsCrashing } from "../../../machines/launcher/commands/reports/crash-loop";
+import { NEW_RECORD } from "../../../machines/launcher/model/record";
+import { withState } from "../../../machines/launcher/services/backoff";
 
 const times = (count: number, state: string) => Array<string>(count).fill(state);
 

@@ -1,5 +1,5 @@
-import { ownLines } from "../../../launcher/commands/reports/sandbox";
-import type { GetTasks } from "../../../launcher/model/mesos-json";
+import { ownLines } from "../../../machines/launcher/commands/reports/sandbox";
+import type { GetTasks } from "../../../machines/launcher/model/mesos-json";
 import { logText } from "../../../lib/contracts/requests/logs";
 import { definitionOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";

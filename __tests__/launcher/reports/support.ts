@@ -1,6 +1,6 @@
-import { LABELS } from "../../../launcher/model/definition";
-import type { StatusV1, TaskV1 } from "../../../launcher/model/mesos-json";
-import { NEW_RECORD, recordFile, type TaskRecord } from "../../../launcher/model/record";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import type { StatusV1, TaskV1 } from "../../../machines/launcher/model/mesos-json";
+import { NEW_RECORD, recordFile, type TaskRecord } from "../../../machines/launcher/model/record";
 import type { TestHost } from "../support/test-host";
 
 export const TASK = "web-1-20260101000000";

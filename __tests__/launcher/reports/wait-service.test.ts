@@ -1,10 +1,10 @@
-import { awaitService } from "../../../launcher/commands/reports/wait-service";
-import { ownContext } from "../../../launcher/commands/run-command";
-import { withoutLauncher } from "../../../launcher/system/control-socket";
-import { writeCompletion } from "../../../launcher/model/completion";
-import type { TaskInfo } from "../../../launcher/model/definition";
-import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
-import { routesFile } from "../../../launcher/routes/service-routes";
+import { awaitService } from "../../../machines/launcher/commands/reports/wait-service";
+import { ownContext } from "../../../machines/launcher/commands/run-command";
+import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
+import { writeCompletion } from "../../../machines/launcher/model/completion";
+import type { TaskInfo } from "../../../machines/launcher/model/definition";
+import type { AgentJson, TaskJson } from "../../../machines/launcher/model/mesos-json";
+import { routesFile } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { attempt, record, serveFiles, TASK } from "./support";

@@ -1,5 +1,5 @@
-import type { Command } from "../../../launcher/commands/command";
-import { awaitRoutes } from "../../../launcher/commands/routes/await-routes";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { awaitRoutes } from "../../../machines/launcher/commands/routes/await-routes";
 
 /** The last part of the wait for a service, on its own. */
 export const AWAIT_ROUTES: Command = {

@@ -1,9 +1,9 @@
-import type { Command } from "../../../launcher/commands/command";
-import { ROUTE_COMMANDS } from "../../../launcher/commands/routes";
-import type { FrameworkJson } from "../../../launcher/model/mesos-json";
-import { type Task, viewOf } from "../../../launcher/model/view";
-import { secondsUntilLeft } from "../../../launcher/routes/leaving";
-import { changeMarks } from "../../../launcher/routes/marks";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { ROUTE_COMMANDS } from "../../../machines/launcher/commands/routes";
+import type { FrameworkJson } from "../../../machines/launcher/model/mesos-json";
+import { type Task, viewOf } from "../../../machines/launcher/model/view";
+import { secondsUntilLeft } from "../../../machines/launcher/routes/leaving";
+import { changeMarks } from "../../../machines/launcher/routes/marks";
 import { masterState } from "../support/mesos-state";
 import { routed, RoutedHost } from "./routed-host";
 

@@ -1,6 +1,6 @@
-import { writeClaims } from "../../../launcher/commands/owners";
-import { markOutgoing, offerRoutes } from "../../../launcher/commands/services/outgoing";
-import { installRoutes, routeLines } from "../../../launcher/routes/service-routes";
+import { writeClaims } from "../../../machines/launcher/commands/owners";
+import { markOutgoing, offerRoutes } from "../../../machines/launcher/commands/services/outgoing";
+import { installRoutes, routeLines } from "../../../machines/launcher/routes/service-routes";
 import { RoutedHost } from "./routed-host";
 
 const [SHOP, ADMIN] = ["/", "/admin"].map((path) => ({ host: "shop.example", path }));

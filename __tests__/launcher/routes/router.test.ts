@@ -2,12 +2,12 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathsOf } from "../../../launcher/model/paths";
-import { decrypt, encrypt, idOf, queryRoutes, routerSecret } from "../../../launcher/routes/router";
-import { shareRoutes } from "../../../launcher/routes/service-routes";
-import { nodeDisk } from "../../../launcher/system/node-disk";
-import { nodeProcesses } from "../../../launcher/system/node-processes";
-import type { Host } from "../../../launcher/system/ports";
+import { pathsOf } from "../../../machines/launcher/model/paths";
+import { decrypt, encrypt, idOf, queryRoutes, routerSecret } from "../../../machines/launcher/routes/router";
+import { shareRoutes } from "../../../machines/launcher/routes/service-routes";
+import { nodeDisk } from "../../../machines/launcher/system/node-disk";
+import { nodeProcesses } from "../../../machines/launcher/system/node-processes";
+import type { Host } from "../../../machines/launcher/system/ports";
 import { TestHost } from "../support/test-host";
 
 describe("the real router.sh", () => {

@@ -1,5 +1,5 @@
-import { viewOf } from "../../../launcher/model/view";
-import { servedLines } from "../../../launcher/routes/served";
+import { viewOf } from "../../../machines/launcher/model/view";
+import { servedLines } from "../../../machines/launcher/routes/served";
 import { agentJson, masterState, type TaskOptions } from "../support/mesos-state";
 import { routed } from "./routed-host";
 

@@ -1,10 +1,10 @@
-import { askLeader } from "../../../launcher/feed/call";
-import { installRoutes, prepareRoutes } from "../../../launcher/routes/service-routes";
+import { askLeader } from "../../../machines/launcher/feed/call";
+import { installRoutes, prepareRoutes } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState, specOf } from "../support/mesos-state";
 import { AWAIT_ROUTES } from "./awaited-routes";
 import { RoutedHost } from "./routed-host";
 
-jest.mock("../../../launcher/feed/call");
+jest.mock("../../../machines/launcher/feed/call");
 
 const printed = (stdout: string) => ({ code: 0, stdout, stderr: "" });
 

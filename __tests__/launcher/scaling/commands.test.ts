@@ -1,8 +1,8 @@
-import { status } from "../../../launcher/commands/reports/status";
-import type { TaskInfo } from "../../../launcher/model/definition";
-import { writeScale } from "../../../launcher/model/scale";
-import { routesFile } from "../../../launcher/routes/service-routes";
-import { parseRequest } from "../../../tools/commands/scale/requests";
+import { status } from "../../../machines/launcher/commands/reports/status";
+import type { TaskInfo } from "../../../machines/launcher/model/definition";
+import { writeScale } from "../../../machines/launcher/model/scale";
+import { routesFile } from "../../../machines/launcher/routes/service-routes";
+import { parseRequest } from "../../../cli/commands/scale/requests";
 import {
   agentJson,
   definitionOf,

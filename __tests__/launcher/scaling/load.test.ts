@@ -1,7 +1,7 @@
-import { requestCounts } from "../../../agent/routes/request-counts";
-import { readService } from "../../../launcher/model/declared";
-import { viewOf } from "../../../launcher/model/view";
-import { loadOf, type Reading } from "../../../launcher/scaling/load";
+import { requestCounts } from "../../../machines/agent/routes/request-counts";
+import { readService } from "../../../machines/launcher/model/declared";
+import { viewOf } from "../../../machines/launcher/model/view";
+import { loadOf, type Reading } from "../../../machines/launcher/scaling/load";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";

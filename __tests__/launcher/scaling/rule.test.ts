@@ -1,4 +1,4 @@
-import { nextNumber, type Sample, type Situation } from "../../../launcher/scaling/rule";
+import { nextNumber, type Sample, type Situation } from "../../../machines/launcher/scaling/rule";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { Random } from "../simulation/world/random";
 

@@ -1,13 +1,13 @@
-import type { LaunchRequest, LaunchResult, RunResult } from "../../../launcher/daemon/part";
-import { type Outcome as RunOutcome, startRun } from "../../../launcher/jobs/start-run";
-import { type Installed, readService } from "../../../launcher/model/declared";
-import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
-import type { MasterState } from "../../../launcher/model/mesos-json";
-import type { TaskRecord } from "../../../launcher/model/record";
-import { viewOf } from "../../../launcher/model/view";
-import { Attempt, type Outcome } from "../../../launcher/services/attempt";
-import { Recorder } from "../../../launcher/services/recorder";
+import type { LaunchRequest, LaunchResult, RunResult } from "../../../machines/launcher/daemon/part";
+import { type Outcome as RunOutcome, startRun } from "../../../machines/launcher/jobs/start-run";
+import { type Installed, readService } from "../../../machines/launcher/model/declared";
+import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
+import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
+import type { MasterState } from "../../../machines/launcher/model/mesos-json";
+import type { TaskRecord } from "../../../machines/launcher/model/record";
+import { viewOf } from "../../../machines/launcher/model/view";
+import { Attempt, type Outcome } from "../../../machines/launcher/services/attempt";
+import { Recorder } from "../../../machines/launcher/services/recorder";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { filled, ScriptedLauncher, VOLUME, WITH_VOLUME } from "../support/scripted-launcher";
 

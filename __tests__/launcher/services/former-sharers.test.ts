@@ -1,9 +1,9 @@
-import { readDefinition, readService } from "../../../launcher/model/declared";
-import type { TaskInfo } from "../../../launcher/model/definition";
-import { sharersOf } from "../../../launcher/model/sharers";
-import { viewOf } from "../../../launcher/model/view";
-import { readVolumeUse } from "../../../launcher/model/volume-use";
-import { volumesObstacle } from "../../../launcher/services/volumes";
+import { readDefinition, readService } from "../../../machines/launcher/model/declared";
+import type { TaskInfo } from "../../../machines/launcher/model/definition";
+import { sharersOf } from "../../../machines/launcher/model/sharers";
+import { viewOf } from "../../../machines/launcher/model/view";
+import { readVolumeUse } from "../../../machines/launcher/model/volume-use";
+import { volumesObstacle } from "../../../machines/launcher/services/volumes";
 import { agentJson, masterState, taskJson, jobSettings, volumeOf } from "../support/mesos-state";
 import { VOLUME } from "../support/scripted-launcher";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";

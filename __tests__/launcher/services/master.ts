@@ -1,7 +1,7 @@
-import type { Command } from "../../../launcher/commands/command";
-import { IMAGE_COMMANDS } from "../../../launcher/commands/images";
-import { SERVICE_COMMANDS } from "../../../launcher/commands/services";
-import { NEW_RECORD, readRecord, recordFile } from "../../../launcher/model/record";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { IMAGE_COMMANDS } from "../../../machines/launcher/commands/images";
+import { SERVICE_COMMANDS } from "../../../machines/launcher/commands/services";
+import { NEW_RECORD, readRecord, recordFile } from "../../../machines/launcher/model/record";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { frameworkJson, masterState, taskJson, type TaskOptions, specOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";

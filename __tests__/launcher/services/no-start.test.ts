@@ -1,5 +1,5 @@
-import { readService } from "../../../launcher/model/declared";
-import { writeApplication } from "../../../launcher/updates/records";
+import { readService } from "../../../machines/launcher/model/declared";
+import { writeApplication } from "../../../machines/launcher/updates/records";
 import { FIRST, Master, SECOND, SILENT, uploaded, withReplicas } from "./master";
 
 let master: Master;

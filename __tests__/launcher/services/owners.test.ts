@@ -1,6 +1,6 @@
-import { COMMANDS } from "../../../launcher/commands";
-import type { Command } from "../../../launcher/commands/command";
-import { readPolicy } from "../../../launcher/protection/policies";
+import { COMMANDS } from "../../../machines/launcher/commands";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { readPolicy } from "../../../machines/launcher/protection/policies";
 import { sha256 } from "../../../lib/private/hash";
 import { jobSettings } from "../support/mesos-state";
 import { FIRST, Master, SECOND, uploaded, UPLOADS, withReplicas } from "./master";

@@ -1,14 +1,14 @@
-import { readService, type Service } from "../../../launcher/model/declared";
-import { LABELS } from "../../../launcher/model/definition";
-import { MOVING_LABEL } from "../../../launcher/model/framework-info";
-import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
-import { type Leader, type Task, viewOf } from "../../../launcher/model/view";
+import { readService, type Service } from "../../../machines/launcher/model/declared";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
+import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { type Leader, type Task, viewOf } from "../../../machines/launcher/model/view";
 import {
   type ReconcileContext,
   type Plan,
   planService,
-} from "../../../launcher/services/restart-and-update-rules";
-import { awaitedReplicas, type Stage, stagesOf } from "../../../launcher/services/turn";
+} from "../../../machines/launcher/services/restart-and-update-rules";
+import { awaitedReplicas, type Stage, stagesOf } from "../../../machines/launcher/services/turn";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

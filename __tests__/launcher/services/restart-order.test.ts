@@ -1,9 +1,9 @@
-import type { Update } from "../../../launcher/daemon/part";
-import type { Installed } from "../../../launcher/model/declared";
-import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
-import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
-import { NEW_RECORD, type Restarts, type TaskRecord } from "../../../launcher/model/record";
-import type { Task } from "../../../launcher/model/view";
+import type { Update } from "../../../machines/launcher/daemon/part";
+import type { Installed } from "../../../machines/launcher/model/declared";
+import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
+import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { NEW_RECORD, type Restarts, type TaskRecord } from "../../../machines/launcher/model/record";
+import type { Task } from "../../../machines/launcher/model/view";
 import {
   backOff,
   detailsOf,
@@ -13,9 +13,9 @@ import {
   withLines,
   withNextTry,
   withState,
-} from "../../../launcher/services/backoff";
-import { nextRestarts } from "../../../launcher/services/followers";
-import { type PendingReplica, precedenceOf } from "../../../launcher/services/precedence";
+} from "../../../machines/launcher/services/backoff";
+import { nextRestarts } from "../../../machines/launcher/services/followers";
+import { type PendingReplica, precedenceOf } from "../../../machines/launcher/services/precedence";
 
 const NOW = 1000;
 const idOf = (replica: string): TaskId => parseTaskId(`${replica}-20261224020000`) as TaskId;

@@ -1,5 +1,5 @@
-import { NEW_RECORD } from "../../../launcher/model/record";
-import { afterExit, type Exit } from "../../../launcher/services/restart-policy";
+import { NEW_RECORD } from "../../../machines/launcher/model/record";
+import { afterExit, type Exit } from "../../../machines/launcher/services/restart-policy";
 
 const EXIT: Exit = {
   state: "TASK_FAILED",

@@ -1,5 +1,5 @@
-import type { Agent } from "../../../launcher/model/view";
-import { type Demand, keptFrom, nextToMove } from "../../../launcher/services/room-rules";
+import type { Agent } from "../../../machines/launcher/model/view";
+import { type Demand, keptFrom, nextToMove } from "../../../machines/launcher/services/room-rules";
 
 /** Agents with so many free CPUs. The first has the volume. */
 function agents(...free: number[]): Agent[] {

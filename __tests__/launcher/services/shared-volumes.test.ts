@@ -1,7 +1,7 @@
 import { startIn } from "../../../lib/contracts/container-spec";
-import type { Mount, TaskInfo } from "../../../launcher/model/definition";
-import type { Amounts, Executor } from "../../../launcher/model/mesos-json";
-import { volumeRefusal } from "../../../launcher/services/volume-mounts";
+import type { Mount, TaskInfo } from "../../../machines/launcher/model/definition";
+import type { Amounts, Executor } from "../../../machines/launcher/model/mesos-json";
+import { volumeRefusal } from "../../../machines/launcher/services/volume-mounts";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, definitionOf, taskJson, sharing } from "../support/mesos-state";
 

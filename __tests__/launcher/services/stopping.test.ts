@@ -1,5 +1,5 @@
-import { serviceLock } from "../../../launcher/model/paths";
-import { recordFile } from "../../../launcher/model/record";
+import { serviceLock } from "../../../machines/launcher/model/paths";
+import { recordFile } from "../../../machines/launcher/model/record";
 import { definitionOf, frameworkJson, masterState, taskJson, jobRecord } from "../support/mesos-state";
 import { FIRST, Master, SECOND, SILENT } from "./master";
 

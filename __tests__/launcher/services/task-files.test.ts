@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
-import type { Command } from "../../../launcher/commands/command";
-import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
-import { withFiles } from "../../../launcher/model/task-files";
+import type { Command } from "../../../machines/launcher/commands/command";
+import { JOB_COMMANDS } from "../../../machines/launcher/commands/jobs";
+import { withFiles } from "../../../machines/launcher/model/task-files";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { sha256 } from "../../../lib/private/hash";

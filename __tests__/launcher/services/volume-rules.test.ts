@@ -1,8 +1,8 @@
-import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
-import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo } from "../../../launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
-import type { AgentJson, AgentState, Executor, TaskJson } from "../../../launcher/model/mesos-json";
-import { viewOf } from "../../../launcher/model/view";
+import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
+import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo } from "../../../machines/launcher/model/definition";
+import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
+import type { AgentJson, AgentState, Executor, TaskJson } from "../../../machines/launcher/model/mesos-json";
+import { viewOf } from "../../../machines/launcher/model/view";
 import {
   heldVolumes,
   isRival,
@@ -10,8 +10,8 @@ import {
   readVolumeUse,
   type VolumeUse,
   withShares,
-} from "../../../launcher/model/volume-use";
-import { volumesObstacle } from "../../../launcher/services/volumes";
+} from "../../../machines/launcher/model/volume-use";
+import { volumesObstacle } from "../../../machines/launcher/services/volumes";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import {
   agentJson,

@@ -1,8 +1,8 @@
 /** An application is updated as a whole, in simulated time. */
 import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
-import type { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers";
-import { endUpdate, type ServiceStart, startService } from "../../../tools/cluster-client/steps/deploy/tasks";
-import { UpdateStep } from "../../../tools/cluster-client/steps/deploy/update";
+import type { Launchers } from "../../../client/cluster/steps/deploy/launchers";
+import { endUpdate, type ServiceStart, startService } from "../../../client/cluster/steps/deploy/tasks";
+import { UpdateStep } from "../../../client/cluster/steps/deploy/update";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload, SHARED } from "./workload";

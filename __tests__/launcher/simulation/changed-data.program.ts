@@ -1,5 +1,5 @@
 /** A new image changes the data in a volume, and crashes. Three masters, in simulated time. */
-import { startService } from "../../../tools/cluster-client/steps/deploy/tasks";
+import { startService } from "../../../client/cluster/steps/deploy/tasks";
 import type { StepRun } from "../support/launchers";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";

@@ -1,5 +1,5 @@
 /** Interruptions and races after which the masters must recover without another command. */
-import { sharedFile } from "../../../launcher/completions/shared-file";
+import { sharedFile } from "../../../machines/launcher/completions/shared-file";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";

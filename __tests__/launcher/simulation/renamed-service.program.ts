@@ -1,7 +1,7 @@
 /** A deploy removes `web` and adds `front`, in simulated time. */
-import { type Ask, Masters } from "../../../tools/cluster-client/launcher/masters";
-import type { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers";
-import { endUpdate, startService } from "../../../tools/cluster-client/steps/deploy/tasks";
+import { type Ask, Masters } from "../../../client/cluster/launcher/masters";
+import type { Launchers } from "../../../client/cluster/steps/deploy/launchers";
+import { endUpdate, startService } from "../../../client/cluster/steps/deploy/tasks";
 import { runStep } from "../support/launchers";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";

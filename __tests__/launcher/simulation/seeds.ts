@@ -75,7 +75,7 @@ async function bundle(mutation: Mutation | undefined): Promise<string> {
 }
 
 function mutating({ file, from, to }: Mutation): Plugin {
-  const path = join(__dirname, "../../../launcher", file);
+  const path = join(__dirname, "../../../machines/launcher", file);
   const parts = readFileSync(path, "utf8").split(from);
   if (parts.length !== 2) throw new Error(`launcher/${file} must contain this once, to be mutated: ${from}`);
   const filter = new RegExp(`/launcher/${file}$`);

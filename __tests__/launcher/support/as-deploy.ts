@@ -1,4 +1,4 @@
-import { COMMANDS } from "../../../launcher/commands";
+import { COMMANDS } from "../../../machines/launcher/commands";
 import { FORMAT_OPTION } from "../../../lib/contracts/format";
 
 /** The arguments of a command as a deploy passes them: with the format, if the command asks for it. */

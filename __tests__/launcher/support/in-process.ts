@@ -1,14 +1,10 @@
 /** Connects the client of the launcher's interface to launchers in this process. */
-import { HANDLERS } from "../../../launcher/api/handlers";
-import { ApiSession } from "../../../launcher/api/session";
-import type { LauncherClient } from "../../../launcher/commands/command";
-import type { Host } from "../../../launcher/system/ports";
-import { Masters } from "../../../tools/cluster-client/launcher/masters";
-import {
-  type Channel,
-  type ChannelListener,
-  LauncherError,
-} from "../../../tools/cluster-client/launcher/session";
+import { HANDLERS } from "../../../machines/launcher/api/handlers";
+import { ApiSession } from "../../../machines/launcher/api/session";
+import type { LauncherClient } from "../../../machines/launcher/commands/command";
+import type { Host } from "../../../machines/launcher/system/ports";
+import { Masters } from "../../../client/cluster/launcher/masters";
+import { type Channel, type ChannelListener, LauncherError } from "../../../client/cluster/launcher/session";
 
 export function channelTo(host: Host, launcher: LauncherClient, to: ChannelListener): Channel {
   // Later, because a client has no channel before this function returns.

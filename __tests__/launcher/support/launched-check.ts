@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { LABELS } from "../../../launcher/model/definition";
-import { withRetries } from "../../../launcher/services/check-retries";
+import { LABELS } from "../../../machines/launcher/model/definition";
+import { withRetries } from "../../../machines/launcher/services/check-retries";
 import { shipped } from "../../rootfs/sandbox";
 import { definitionOf } from "./mesos-state";
 import { TestHost } from "./test-host";

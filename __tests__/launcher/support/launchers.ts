@@ -1,6 +1,6 @@
 import type { StepEvent } from "../../../lib/contracts/step-events";
-import type { Masters } from "../../../tools/cluster-client/launcher/masters";
-import { Launchers } from "../../../tools/cluster-client/steps/deploy/launchers";
+import type { Masters } from "../../../client/cluster/launcher/masters";
+import { Launchers } from "../../../client/cluster/steps/deploy/launchers";
 
 export interface StepRun {
   readonly hasSucceeded: boolean;

@@ -1,9 +1,14 @@
-import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../../../launcher/daemon/part";
-import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
-import type { TaskInfo } from "../../../launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
-import type { Executor } from "../../../launcher/model/mesos-json";
-import { type Leader, type View, viewOf } from "../../../launcher/model/view";
+import type {
+  Launcher,
+  LaunchRequest,
+  LaunchResult,
+  RunResult,
+} from "../../../machines/launcher/daemon/part";
+import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
+import type { TaskInfo } from "../../../machines/launcher/model/definition";
+import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
+import type { Executor } from "../../../machines/launcher/model/mesos-json";
+import { type Leader, type View, viewOf } from "../../../machines/launcher/model/view";
 import { agentJson, masterState } from "./mesos-state";
 import { TestHost } from "./test-host";
 

@@ -1,11 +1,11 @@
 /** A short form for the requests of deploys: words for the parameters, files for an upload, and the outcome as a command would have it. */
-import { parseOwner } from "../../../launcher/commands/owners";
-import type { Files } from "../../../launcher/system/ports";
+import { parseOwner } from "../../../machines/launcher/commands/owners";
+import type { Files } from "../../../machines/launcher/system/ports";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
 import type { Kind, Owner, Upload } from "../../../lib/contracts/requests/deploys";
-import type { Ask } from "../../../tools/cluster-client/launcher/masters";
-import { LauncherError } from "../../../tools/cluster-client/launcher/session";
+import type { Ask } from "../../../client/cluster/launcher/masters";
+import { LauncherError } from "../../../client/cluster/launcher/session";
 
 interface Master {
   readonly on: Ask;

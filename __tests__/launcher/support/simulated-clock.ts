@@ -1,4 +1,4 @@
-import type { Clock } from "../../../launcher/system/ports";
+import type { Clock } from "../../../machines/launcher/system/ports";
 
 interface Timer {
   readonly at: number;

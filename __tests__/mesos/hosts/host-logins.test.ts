@@ -2,10 +2,10 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, Testing } from "cdktf";
 
 import { HostCluster, type HostClusterProps, MesosTask } from "../../../lib";
-import { connectionsIn } from "../../../tools/simulation/terraform/connections";
-import { allResourcesOf, type Template } from "../../../tools/stacks/template";
+import { connectionsIn } from "../../../simulation/terraform/connections";
+import { allResourcesOf, type Template } from "../../../client/stacks/template";
 import { testApp } from "../../support/stacks";
-import { allStepsOf } from "../../../tools/stacks/template";
+import { allStepsOf } from "../../../client/stacks/template";
 
 const SSH = { privateKeyFile: "/keys/all", user: "me" };
 

@@ -13,7 +13,7 @@ import {
 import { concurrentResources, type TaskSpec } from "../../../lib/contracts/task-spec";
 import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
-import { stepInput } from "../../../tools/stacks/template";
+import { stepInput } from "../../../client/stacks/template";
 import { definitionsOf, sentSpec } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 

@@ -5,9 +5,9 @@ import {
   OTHER_AGENT,
   OWNERS_MACHINE,
 } from "../../../development/kernel-agent/kernel-agent";
-import type { Policy } from "../../../launcher/protection/policies";
-import { refusalsIn } from "../../../launcher/protection/refusals";
-import { within } from "../../../tools/simulation/lab/within";
+import type { Policy } from "../../../machines/launcher/protection/policies";
+import { refusalsIn } from "../../../machines/launcher/protection/refusals";
+import { within } from "../../../simulation/lab/within";
 
 const [DB, WEB, OPEN, CACHE, WORKER] = [2, 3, 4, 5, 6].map((last) => `10.32.0.${last}`) as [
   string,

@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { Token } from "cdktf";
 import { RouteCertificate } from "../../../lib/mesos/workloads/task-properties/route-certificate";
 import { PathMatch, type TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
-import { isLoggedIn, redirectOf, taskUrl } from "../../../tools/simulation/rehearsal/router/changes";
-import { findRoute, parseRoutes, type Route } from "../../../tools/simulation/rehearsal/router/routes";
+import { isLoggedIn, redirectOf, taskUrl } from "../../../simulation/rehearsal/router/changes";
+import { findRoute, parseRoutes, type Route } from "../../../simulation/rehearsal/router/routes";
 import { PrivateNetwork } from "./private-network";
 import { type Asking, RunningRouter } from "./running-router";
 

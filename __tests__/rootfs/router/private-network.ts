@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as UdpSocket } from "node:dgram";
 import type { Server, Socket } from "node:net";
 import { join } from "node:path";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { Sandbox } from "../sandbox";
 
 const IS_ROOT = process.getuid?.() === 0;

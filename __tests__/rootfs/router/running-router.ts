@@ -3,11 +3,11 @@ import { once } from "node:events";
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import * as tls from "node:tls";
-import type { Machine } from "../../../agent/machine";
-import { askHaproxy } from "../../../agent/routes";
-import { RoutesFollower } from "../../../agent/routes/routes-follower";
-import { nodeMachine } from "../../../agent/system/node-machine";
-import { type Table, Tables } from "../../../launcher/feed/table";
+import type { Machine } from "../../../machines/agent/machine";
+import { askHaproxy } from "../../../machines/agent/routes";
+import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
+import { nodeMachine } from "../../../machines/agent/system/node-machine";
+import { type Table, Tables } from "../../../machines/launcher/feed/table";
 import {
   CERTIFICATES,
   type Hold,
@@ -15,8 +15,8 @@ import {
   REPLICAS,
   ROUTES,
   rowsOfLines,
-} from "../../../launcher/routes/tables";
-import type { Finished } from "../../../launcher/system/ports";
+} from "../../../machines/launcher/routes/tables";
+import type { Finished } from "../../../machines/launcher/system/ports";
 import type { PrivateNetwork } from "./private-network";
 import { RouterMachine } from "./router-machine";
 

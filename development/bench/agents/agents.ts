@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { isOnPath } from "../../../client/terminal/find-program";
 import { checkOutRelease } from "../../package/extract-commit";
 import type { Findings } from "../goal";
 import { SIZE } from "../large-cluster";

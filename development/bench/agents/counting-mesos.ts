@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type Answer, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
-import { assetAnswer, isAsset, WEBUI_DIR } from "../../../tools/simulation/mesos/http/assets";
-import { answerAsMaster } from "../../../tools/simulation/mesos/http/master-api";
-import type { AgentOrder } from "../../../tools/simulation/mesos/running-cluster";
+import { type Answer, sendAnswer } from "../../../simulation/mesos/http/answer";
+import { assetAnswer, isAsset, WEBUI_DIR } from "../../../simulation/mesos/http/assets";
+import { answerAsMaster } from "../../../simulation/mesos/http/master-api";
+import type { AgentOrder } from "../../../simulation/mesos/running-cluster";
 import { RunningTasks } from "../isolation/running-tasks";
 import { MASTER } from "../launcher/bench-mesos";
 import type { Requests } from "./figures";

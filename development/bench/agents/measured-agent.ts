@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { programText } from "../../../lib/machine/programs";
-import type { Task } from "../../../tools/simulation/mesos/cluster-state";
+import type { Task } from "../../../simulation/mesos/cluster-state";
 import { WEAVE_SECRET } from "../../kernel-agent/loopback-feed";
 import { MASTER } from "../launcher/bench-mesos";
 import { MachineFolder } from "../machine-folder";

@@ -1,8 +1,8 @@
 import { createServer } from "node:http";
-import { jsonAnswer, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
-import { assetAnswer, isAsset, WEBUI_DIR } from "../../../tools/simulation/mesos/http/assets";
-import type { JsonObject } from "../../../tools/simulation/mesos/http/json";
-import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
+import { jsonAnswer, sendAnswer } from "../../../simulation/mesos/http/answer";
+import { assetAnswer, isAsset, WEBUI_DIR } from "../../../simulation/mesos/http/assets";
+import type { JsonObject } from "../../../simulation/mesos/http/json";
+import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { largeState } from "../large-cluster";
 import { MASTER } from "../launcher/bench-mesos";
 

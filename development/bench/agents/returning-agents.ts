@@ -4,8 +4,8 @@
  * @see https://github.com/apache/mesos/blob/1.11.0/src/messages/messages.proto `ReregisterSlaveMessage`, and `mesos.proto` for its parts
  */
 import { createServer } from "node:net";
-import type { Agent, Task } from "../../../tools/simulation/mesos/cluster-state";
-import { AGENT_PORT, MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
+import type { Agent, Task } from "../../../simulation/mesos/cluster-state";
+import { AGENT_PORT, MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { largeCluster, PORT } from "../large-cluster";
 import { MASTER } from "../launcher/bench-mesos";
 

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync } from "node:fs";
-import { deriveKeys } from "../../../launcher/certificates/keys";
-import { formatCertificates } from "../../../launcher/certificates/store";
-import { pathsOf } from "../../../launcher/model/paths";
-import type { Policy } from "../../../launcher/protection/policies";
-import { share } from "../../../launcher/routes/router";
-import { nodeDisk } from "../../../launcher/system/node-disk";
+import { deriveKeys } from "../../../machines/launcher/certificates/keys";
+import { formatCertificates } from "../../../machines/launcher/certificates/store";
+import { pathsOf } from "../../../machines/launcher/model/paths";
+import type { Policy } from "../../../machines/launcher/protection/policies";
+import { share } from "../../../machines/launcher/routes/router";
+import { nodeDisk } from "../../../machines/launcher/system/node-disk";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { AmendingMaster } from "../isolation/amending-master";
 import { GENERATION, type Labels, PORT, taskInfo } from "../large-cluster";

@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import type { PlannedMachine } from "../../../__tests__/drills/refusals/planned-machines";
 import { RefusedMachine } from "../../../__tests__/drills/refusals/refused-machine";
-import { hostNode } from "../../../tools/simulation/lab/host-node";
+import { hostNode } from "../../../simulation/lab/host-node";
 import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */

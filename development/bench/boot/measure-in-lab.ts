@@ -1,5 +1,5 @@
 import { mkdirSync } from "node:fs";
-import { inLab, type LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { inLab, type LabPlace } from "../../../simulation/lab/run-lab";
 
 /**
  * Does something in a lab, and returns the result. The lab prints to standard error.

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { requirePrograms } from "../../../tools/simulation/rehearsal/needed-programs";
+import { requirePrograms } from "../../../simulation/rehearsal/needed-programs";
 import type { Findings } from "../goal";
 import { Application, packBase } from "./application";
 import { composeFindings, type Sample } from "./compose-report";

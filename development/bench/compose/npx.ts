@@ -1,4 +1,4 @@
-import { startRehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
+import { startRehearsedProject } from "../../../simulation/rehearsal/rehearsed-project";
 import { medianOf } from "../median";
 import { type Call, deploy, DEPLOYS, deployUnchanged } from "../update/update-run";
 import { copyProduct, writeProject } from "./product";

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { writeHostsProject } from "../../../__tests__/tools/simulation/kept-project";
-import { stageProject } from "../../../tools/simulation/project/staged-project";
+import { writeHostsProject } from "../../../__tests__/simulation/kept-project";
+import { stageProject } from "../../../simulation/project/staged-project";
 import { checkOutRelease } from "../../package/extract-commit";
 
 const REPOSITORY = join(__dirname, "../../..");

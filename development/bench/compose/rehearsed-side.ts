@@ -2,10 +2,10 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
-import type * as projects from "../../../tools/simulation/project/simulated-project";
-import type * as rehearsals from "../../../tools/simulation/rehearsal";
-import { openFront } from "../../../tools/simulation/rehearsal/front";
-import { urlEnvironment } from "../../../tools/terminal/cluster-url";
+import type * as projects from "../../../simulation/project/simulated-project";
+import type * as rehearsals from "../../../simulation/rehearsal";
+import { openFront } from "../../../simulation/rehearsal/front";
+import { urlEnvironment } from "../../../client/terminal/cluster-url";
 import { type Application, PORT } from "./application";
 import { copyProduct, writeProject } from "./product";
 import type { Side } from "./side";
@@ -49,7 +49,7 @@ export async function rehearsedSide(
   const source = writeProject(workspace.folder(`${name}-source`), product);
   fs.writeFileSync(join(source, "main.ts"), program(application.folder, commit));
 
-  const load = createRequire(join(product, "tools/simulation/"));
+  const load = createRequire(join(product, commit ? "tools/simulation/" : "simulation/"));
   const { startRehearsal } = load("./rehearsal/index.ts") as typeof rehearsals;
   const { SimulatedProject } = load("./project/simulated-project.ts") as typeof projects;
   const link = new SlowLink();

@@ -1,13 +1,13 @@
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { temporaryFolder, processesOf } from "../../../tools/simulation/aws/account/leftovers";
-import { processFile, signalProcess } from "../../../tools/simulation/aws/account/process-family";
-import { removeTree } from "../../../tools/simulation/aws/account/remove-tree";
-import { endProcessesOf } from "../../../tools/simulation/aws/account/stale-processes";
-import type { CommandRun } from "../../../tools/simulation/project/command-run";
-import type { RehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
-import { timedLine } from "../../../tools/terminal/timed-line";
+import { temporaryFolder, processesOf } from "../../../simulation/aws/account/leftovers";
+import { processFile, signalProcess } from "../../../simulation/aws/account/process-family";
+import { removeTree } from "../../../simulation/aws/account/remove-tree";
+import { endProcessesOf } from "../../../simulation/aws/account/stale-processes";
+import type { CommandRun } from "../../../simulation/project/command-run";
+import type { RehearsedProject } from "../../../simulation/rehearsal/rehearsed-project";
+import { timedLine } from "../../../client/terminal/timed-line";
 
 const LIMIT_SEC = 600;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];

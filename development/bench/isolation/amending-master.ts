@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import type { Policy } from "../../../launcher/protection/policies";
+import type { Policy } from "../../../machines/launcher/protection/policies";
 import { WEAVE_SECRET } from "../../kernel-agent/loopback-feed";
 import { LauncherMachine, SCRIPTS } from "../launcher/launchers";
 

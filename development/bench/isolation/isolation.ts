@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { isOnPath } from "../../../tools/terminal/find-program";
+import { isOnPath } from "../../../client/terminal/find-program";
 import type { Findings } from "../goal";
 import { inOwnNetwork } from "../own-network";
 import { type IsolationFigures, isolationReport } from "./isolation-report";

@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { statSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Policy, PolicyLink } from "../../../launcher/protection/policies";
-import { within } from "../../../tools/simulation/lab/within";
+import type { Policy, PolicyLink } from "../../../machines/launcher/protection/policies";
+import { within } from "../../../simulation/lab/within";
 import { AGENT, KernelAgent } from "../../kernel-agent/kernel-agent";
 import { PORT, SIZE } from "../large-cluster";
 import { MASTER } from "../launcher/bench-mesos";

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
-import { FAILOVER_SEC } from "../../../launcher/model/framework-info";
-import type { Agent, Task } from "../../../tools/simulation/mesos/cluster-state";
-import { AGENT_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
+import { FAILOVER_SEC } from "../../../machines/launcher/model/framework-info";
+import type { Agent, Task } from "../../../simulation/mesos/cluster-state";
+import { AGENT_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { framework, type Labels } from "../large-cluster";
 import { SimulatedMesos } from "../launcher/simulated-mesos";
 

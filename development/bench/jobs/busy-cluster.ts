@@ -1,16 +1,16 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FAILOVER_SEC } from "../../../launcher/model/framework-info";
-import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
-import { answerAsAgent } from "../../../tools/simulation/mesos/http/agent-api";
-import { readRequest, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
-import { taskJson, taskV1Json } from "../../../tools/simulation/mesos/http/task-json";
-import { MESSAGES } from "../../../tools/simulation/mesos/messages";
-import { resourcesOf } from "../../../tools/simulation/mesos/resources";
-import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
-import type { TaskInfo } from "../../../tools/simulation/mesos/task-info";
-import { updated } from "../../../tools/simulation/mesos/task-status";
+import { FAILOVER_SEC } from "../../../machines/launcher/model/framework-info";
+import { isLive, type Task } from "../../../simulation/mesos/cluster-state";
+import { answerAsAgent } from "../../../simulation/mesos/http/agent-api";
+import { readRequest, sendAnswer } from "../../../simulation/mesos/http/answer";
+import { taskJson, taskV1Json } from "../../../simulation/mesos/http/task-json";
+import { MESSAGES } from "../../../simulation/mesos/messages";
+import { resourcesOf } from "../../../simulation/mesos/resources";
+import { terminalUpdate } from "../../../simulation/mesos/status-update";
+import type { TaskInfo } from "../../../simulation/mesos/task-info";
+import { updated } from "../../../simulation/mesos/task-status";
 import { largeCluster, largeState, LEADER_ID, SIZE } from "../large-cluster";
 
 /** Time until a new framework has an offer, and how long a run takes, in milliseconds. */

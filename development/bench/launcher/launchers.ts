@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, openSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { LABELS } from "../../../lib/contracts/definition-format";
-import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
+import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { extractCommit } from "../../package/extract-commit";
 import { GENERATION, hashOf } from "../large-cluster";
 import { MachineFolder } from "../machine-folder";

@@ -4,21 +4,21 @@ import { createServer as createSocketServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
-import { readCommandLine } from "../../../tools/simulation/mesos/execute/command-line";
-import { ExecuteSession } from "../../../tools/simulation/mesos/execute/session";
-import { fileText } from "../../../tools/simulation/mesos/file-text";
-import { readRequest, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
-import { answerAsMaster } from "../../../tools/simulation/mesos/http/master-api";
-import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
-import { serveSubscription } from "../../../tools/simulation/mesos/http/scheduler-api";
-import { parseResources } from "../../../tools/simulation/mesos/resources";
+import { readCommandLine } from "../../../simulation/mesos/execute/command-line";
+import { ExecuteSession } from "../../../simulation/mesos/execute/session";
+import { fileText } from "../../../simulation/mesos/file-text";
+import { readRequest, sendAnswer } from "../../../simulation/mesos/http/answer";
+import { answerAsMaster } from "../../../simulation/mesos/http/master-api";
+import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
+import { serveSubscription } from "../../../simulation/mesos/http/scheduler-api";
+import { parseResources } from "../../../simulation/mesos/resources";
 import {
   type AgentOrder,
   agentTimeoutSec,
   REFUSE_SEC,
   RunningCluster,
-} from "../../../tools/simulation/mesos/running-cluster";
-import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
+} from "../../../simulation/mesos/running-cluster";
+import { terminalUpdate } from "../../../simulation/mesos/status-update";
 import { address } from "../large-cluster";
 import { type BenchMesos, MASTER } from "./bench-mesos";
 

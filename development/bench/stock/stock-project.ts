@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { readSynthesized } from "../../../tools/stacks/stack-files";
+import { readSynthesized } from "../../../client/stacks/stack-files";
 import { stockApp, type SynthesizedStack } from "./stock-app";
 
 /**

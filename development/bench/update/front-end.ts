@@ -4,8 +4,8 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Rehearsal } from "../../../tools/simulation/rehearsal";
-import type { Placement } from "../../../tools/simulation/rehearsal/mesos/clusters";
+import type { Rehearsal } from "../../../simulation/rehearsal";
+import type { Placement } from "../../../simulation/rehearsal/mesos/clusters";
 
 /** When a version first answered, in milliseconds since 1970; undefined if it did not. */
 export interface FirstAnswers {

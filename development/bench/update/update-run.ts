@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf } from "../../../tools/simulation/project/command-run";
-import type { Rehearsal } from "../../../tools/simulation/rehearsal";
-import type { RehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
+import { outputOf } from "../../../simulation/project/command-run";
+import type { Rehearsal } from "../../../simulation/rehearsal";
+import type { RehearsedProject } from "../../../simulation/rehearsal/rehearsed-project";
 import { BOTH_STACKS } from "../../../__tests__/drills/cdktf-command";
 import { declareVersion, firstAnswers, frontEnds } from "./front-end";
 

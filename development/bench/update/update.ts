@@ -4,7 +4,7 @@ import { join } from "node:path";
 import {
   type RehearsedProject,
   startRehearsedProject,
-} from "../../../tools/simulation/rehearsal/rehearsed-project";
+} from "../../../simulation/rehearsal/rehearsed-project";
 import type { Findings } from "../goal";
 import { medianOf } from "../median";
 import { type DeployTimes, type UpdateResults, updateTables, updateVerdicts } from "./update-report";

@@ -148,7 +148,7 @@ export type Secrets = Readonly<Record<string, string>>;
 export interface Upload {
   readonly spec: TaskSpec;
   readonly secrets?: Secrets;
-  /** The files that its tasks mount, as `launcher/model/task-files.ts` describes. */
+  /** The files that its tasks mount, as `machines/launcher/model/task-files.ts` describes. */
   readonly archive?: string;
 }
 

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { build, cacheDirectory, keyOf } from "../../../../tools/simulation/lab/cache";
-import { installPackages, prepareHost } from "../../../../tools/simulation/lab/host";
-import { isOnPath } from "../../../../tools/terminal/find-program";
+import { build, cacheDirectory, keyOf } from "../../../../simulation/lab/cache";
+import { installPackages, prepareHost } from "../../../../simulation/lab/host";
+import { isOnPath } from "../../../../client/terminal/find-program";
 import type { Application } from "../application";
 
 /** This folder, from that of the lab. */
-const HERE = "../../../__tests__/drills/applications/images";
+const HERE = "../../__tests__/drills/applications/images";
 
 /** The images of some applications, in the lab's cache. */
 export interface BuiltImages {

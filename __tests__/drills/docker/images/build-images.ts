@@ -1,11 +1,11 @@
 import * as path from "node:path";
-import { build, cacheDirectory, keyOf } from "../../../../tools/simulation/lab/cache";
-import { installPackages, prepareHost } from "../../../../tools/simulation/lab/host";
-import { isOnPath } from "../../../../tools/terminal/find-program";
+import { build, cacheDirectory, keyOf } from "../../../../simulation/lab/cache";
+import { installPackages, prepareHost } from "../../../../simulation/lab/host";
+import { isOnPath } from "../../../../client/terminal/find-program";
 import { writeBuilderSettings } from "../../applications/images/build-images";
 
 /** This folder, from that of the lab. */
-const HERE = "../../../__tests__/drills/docker/images";
+const HERE = "../../__tests__/drills/docker/images";
 
 const CACHE = path.join(cacheDirectory(process.env), "docker");
 

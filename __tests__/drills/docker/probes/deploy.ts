@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { cacheDirectory } from "../../../../tools/simulation/lab/cache";
-import { debianFiles } from "../../../../tools/simulation/lab/programs/package/debian-files";
+import { cacheDirectory } from "../../../../simulation/lab/cache";
+import { debianFiles } from "../../../../simulation/lab/programs/package/debian-files";
 import { type Scene, until } from "../scene";
 import { compose } from "../sides/side";
 import { curl } from "../sides/visitors";

@@ -1,5 +1,5 @@
 import type { DockerEngine } from "../../../../development/docker/docker-engine";
-import { shellWord } from "../../../../tools/terminal/shell-word";
+import { shellWord } from "../../../../client/terminal/shell-word";
 import { type Side, succeeded } from "./side";
 
 type HostConfig = Record<

@@ -1,11 +1,11 @@
 import * as path from "node:path";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
-import { LAUNCHER_DIRECTORY } from "../../../../tools/cluster-client/launcher-directory";
-import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
-import { cacheDirectory } from "../../../../tools/simulation/lab/cache";
-import { bootPlainMachine } from "../../../../tools/simulation/lab/plain-machine";
-import type { LabPlace } from "../../../../tools/simulation/lab/run-lab";
-import { shellWord } from "../../../../tools/terminal/shell-word";
+import { LAUNCHER_DIRECTORY } from "../../../../client/cluster/launcher-directory";
+import type { ReplicaStatus } from "../../../../client/cluster/replicas";
+import { cacheDirectory } from "../../../../simulation/lab/cache";
+import { bootPlainMachine } from "../../../../simulation/lab/plain-machine";
+import type { LabPlace } from "../../../../simulation/lab/run-lab";
+import { shellWord } from "../../../../client/terminal/shell-word";
 import { takeAddresses } from "../../hosts/footprint";
 import { LabCluster, runScript } from "../../lab-cluster";
 import { newProject } from "../../new-project";

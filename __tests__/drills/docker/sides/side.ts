@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab } from "../../../../tools/simulation/lab";
-import type { CommandRun } from "../../../../tools/simulation/project/command-run";
+import type { Lab } from "../../../../simulation/lab";
+import type { CommandRun } from "../../../../simulation/project/command-run";
 
 /** The server has this address on both sides, each of which has a network of its own. */
 export const SERVER = "192.168.1.11";

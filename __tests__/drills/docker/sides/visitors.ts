@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { outputOf } from "../../../../tools/simulation/project/command-run";
+import { outputOf } from "../../../../simulation/project/command-run";
 import { SERVER, type Side, succeeded } from "./side";
 
 /** Computers outside the server, by their addresses. `new` is told to allow all but the stranger. */

@@ -1,6 +1,6 @@
-import type * as model from "../../../../tools/simulation/mesos/cluster-state";
-import { REMEMBERED } from "../../../../tools/simulation/mesos/framework";
-import { parseResources, type Resources } from "../../../../tools/simulation/mesos/resources";
+import type * as model from "../../../../simulation/mesos/cluster-state";
+import { REMEMBERED } from "../../../../simulation/mesos/framework";
+import { parseResources, type Resources } from "../../../../simulation/mesos/resources";
 import type { Machine } from "../world/machine";
 import { Channel } from "../world/network";
 import type { World } from "../world/world";

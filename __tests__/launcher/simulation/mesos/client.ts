@@ -1,25 +1,21 @@
-import { COMPLETIONS_ASSET } from "../../../../launcher/completions/shared-file";
+import { COMPLETIONS_ASSET } from "../../../../machines/launcher/completions/shared-file";
 import type {
   AgentState,
   GetTasks,
   MasterState,
   SchedulerEvent,
-} from "../../../../launcher/model/mesos-json";
-import type { Mesos, Subscription, SubscriptionListener } from "../../../../launcher/system/ports";
-import type { Message } from "../../../../tools/simulation/mesos/cluster-event";
-import type { ClusterState, Leader, Task } from "../../../../tools/simulation/mesos/cluster-state";
-import { agentTasksJson } from "../../../../tools/simulation/mesos/http/agent-api";
-import { executorJson } from "../../../../tools/simulation/mesos/http/executor-json";
-import { operatorCall } from "../../../../tools/simulation/mesos/http/operator-api";
-import { OPERATOR_ANSWERS } from "../../../../tools/simulation/mesos/http/operator-json";
-import {
-  schedulerCall,
-  schedulerEvent,
-  streamId,
-} from "../../../../tools/simulation/mesos/http/scheduler-api";
-import { stateJson } from "../../../../tools/simulation/mesos/http/state-json";
-import { teardown } from "../../../../tools/simulation/mesos/http/teardown";
-import { memoized } from "../../../../tools/simulation/mesos/memoized";
+} from "../../../../machines/launcher/model/mesos-json";
+import type { Mesos, Subscription, SubscriptionListener } from "../../../../machines/launcher/system/ports";
+import type { Message } from "../../../../simulation/mesos/cluster-event";
+import type { ClusterState, Leader, Task } from "../../../../simulation/mesos/cluster-state";
+import { agentTasksJson } from "../../../../simulation/mesos/http/agent-api";
+import { executorJson } from "../../../../simulation/mesos/http/executor-json";
+import { operatorCall } from "../../../../simulation/mesos/http/operator-api";
+import { OPERATOR_ANSWERS } from "../../../../simulation/mesos/http/operator-json";
+import { schedulerCall, schedulerEvent, streamId } from "../../../../simulation/mesos/http/scheduler-api";
+import { stateJson } from "../../../../simulation/mesos/http/state-json";
+import { teardown } from "../../../../simulation/mesos/http/teardown";
+import { memoized } from "../../../../simulation/mesos/memoized";
 import type { Process } from "../world/machine";
 import { request } from "../world/network";
 import type { Agent } from "./agent";

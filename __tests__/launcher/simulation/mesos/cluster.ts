@@ -1,5 +1,5 @@
-import { hostOf } from "../../../../launcher/model/mesos-json";
-import type * as model from "../../../../tools/simulation/mesos/cluster-state";
+import { hostOf } from "../../../../machines/launcher/model/mesos-json";
+import type * as model from "../../../../simulation/mesos/cluster-state";
 import { Machine } from "../world/machine";
 import type { World } from "../world/world";
 import { Agent } from "./agent";

@@ -4,9 +4,9 @@ import {
   expectRecordedOrphan,
   expectRecordedSurvivor,
   itReplaysRecordings,
-} from "../../../tools/simulation/mesos/conformance/replays";
-import { LASTING } from "../../../tools/simulation/mesos/conformance/situation";
-import { IS_RUNNING, IS_SUBSCRIBED, jsonOf } from "../../../tools/simulation/mesos/conformance/stand";
+} from "../../../simulation/mesos/conformance/replays";
+import { LASTING } from "../../../simulation/mesos/conformance/situation";
+import { IS_RUNNING, IS_SUBSCRIBED, jsonOf } from "../../../simulation/mesos/conformance/stand";
 import { CLUSTER, SimulatedStand, taskId } from "./stand";
 
 describe("the Mesos in simulated time matches the recordings of a real one", () => {

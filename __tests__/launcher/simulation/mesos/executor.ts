@@ -1,5 +1,5 @@
 import { CHANGED_DATA, type FillRequest } from "../../../../lib/contracts/fill-request";
-import * as model from "../../../../tools/simulation/mesos/cluster-state";
+import * as model from "../../../../simulation/mesos/cluster-state";
 import {
   healthUpdate,
   killedEarly,
@@ -7,10 +7,10 @@ import {
   memoryExceeded,
   type StatusUpdate,
   terminalUpdate,
-} from "../../../../tools/simulation/mesos/status-update";
-import { networksOf } from "../../../../tools/simulation/mesos/task-info";
-import { updated, uuidOf } from "../../../../tools/simulation/mesos/task-status";
-import { REPEAT_SEC } from "../../../../tools/simulation/mesos/update-stream";
+} from "../../../../simulation/mesos/status-update";
+import { networksOf } from "../../../../simulation/mesos/task-info";
+import { updated, uuidOf } from "../../../../simulation/mesos/task-status";
+import { REPEAT_SEC } from "../../../../simulation/mesos/update-stream";
 import type { Agent } from "./agent";
 import type { Task } from "./task";
 

@@ -1,16 +1,16 @@
-import { isHungry } from "../../../../tools/simulation/mesos/allocator";
-import type { ClusterEffect, ClusterEvent, Message } from "../../../../tools/simulation/mesos/cluster-event";
-import * as model from "../../../../tools/simulation/mesos/cluster-state";
-import type { Answer, Subscription } from "../../../../tools/simulation/mesos/http/answer";
-import { HEARTBEAT_SEC } from "../../../../tools/simulation/mesos/http/scheduler-api";
-import { register, type Report } from "../../../../tools/simulation/mesos/registration";
+import { isHungry } from "../../../../simulation/mesos/allocator";
+import type { ClusterEffect, ClusterEvent, Message } from "../../../../simulation/mesos/cluster-event";
+import * as model from "../../../../simulation/mesos/cluster-state";
+import type { Answer, Subscription } from "../../../../simulation/mesos/http/answer";
+import { HEARTBEAT_SEC } from "../../../../simulation/mesos/http/scheduler-api";
+import { register, type Report } from "../../../../simulation/mesos/registration";
 import {
   agentTimeoutSec,
   REFUSE_SEC,
   REREGISTER_TIMEOUT_SEC,
-} from "../../../../tools/simulation/mesos/running-cluster";
-import type { Step } from "../../../../tools/simulation/mesos/step";
-import { transition } from "../../../../tools/simulation/mesos/transition";
+} from "../../../../simulation/mesos/running-cluster";
+import type { Step } from "../../../../simulation/mesos/step";
+import { transition } from "../../../../simulation/mesos/transition";
 import { type Machine, Process } from "../world/machine";
 import type { World } from "../world/world";
 import type { Agent, Link } from "./agent";

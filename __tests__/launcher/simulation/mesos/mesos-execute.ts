@@ -1,9 +1,9 @@
-import type { Files, ProcessListener } from "../../../../launcher/system/ports";
-import type { ClusterEvent, Message } from "../../../../tools/simulation/mesos/cluster-event";
-import { readCommandLine, type Terminal } from "../../../../tools/simulation/mesos/execute/command-line";
-import { type ExecuteChannel, ExecuteSession } from "../../../../tools/simulation/mesos/execute/session";
-import type { Subscription } from "../../../../tools/simulation/mesos/http/answer";
-import { logLine } from "../../../../tools/simulation/mesos/log-line";
+import type { Files, ProcessListener } from "../../../../machines/launcher/system/ports";
+import type { ClusterEvent, Message } from "../../../../simulation/mesos/cluster-event";
+import { readCommandLine, type Terminal } from "../../../../simulation/mesos/execute/command-line";
+import { type ExecuteChannel, ExecuteSession } from "../../../../simulation/mesos/execute/session";
+import type { Subscription } from "../../../../simulation/mesos/http/answer";
+import { logLine } from "../../../../simulation/mesos/log-line";
 import { Process } from "../world/machine";
 import type { Cluster } from "./cluster";
 import { Stream } from "./stream";

@@ -1,9 +1,9 @@
 import { STATUS_CODES } from "node:http";
-import { answerAsMaster } from "../../../../tools/simulation/mesos/http/master-api";
-import { MESSAGES } from "../../../../tools/simulation/mesos/messages";
-import { imageNameOf, networksOf } from "../../../../tools/simulation/mesos/task-info";
-import type { Fault } from "../../../../tools/simulation/rehearsal/mesos/faults";
-import { Execution, type Stand } from "../../../tools/simulation/mesos/conformance/stand";
+import { answerAsMaster } from "../../../../simulation/mesos/http/master-api";
+import { MESSAGES } from "../../../../simulation/mesos/messages";
+import { imageNameOf, networksOf } from "../../../../simulation/mesos/task-info";
+import type { Fault } from "../../../../simulation/rehearsal/mesos/faults";
+import { Execution, type Stand } from "../../../simulation/mesos/conformance/stand";
 import { Machine, Process } from "../world/machine";
 import { World } from "../world/world";
 import { Cluster } from "./cluster";

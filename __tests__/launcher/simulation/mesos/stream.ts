@@ -1,4 +1,4 @@
-import type { ClusterEvent, Message } from "../../../../tools/simulation/mesos/cluster-event";
+import type { ClusterEvent, Message } from "../../../../simulation/mesos/cluster-event";
 import type { Process } from "../world/machine";
 import { Channel } from "../world/network";
 import type { Master } from "./master";

@@ -1,11 +1,11 @@
-import { labelOf, type TaskInfo } from "../../../../launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../../launcher/model/ids";
-import type { Amounts } from "../../../../launcher/model/mesos-json";
-import { heldVolumes } from "../../../../launcher/model/volume-use";
-import type * as model from "../../../../tools/simulation/mesos/cluster-state";
-import { amountsJson } from "../../../../tools/simulation/mesos/http/resources-json";
-import { MESSAGES } from "../../../../tools/simulation/mesos/messages";
-import { imageNameOf } from "../../../../tools/simulation/mesos/task-info";
+import { labelOf, type TaskInfo } from "../../../../machines/launcher/model/definition";
+import { parseTaskId, type TaskId } from "../../../../machines/launcher/model/ids";
+import type { Amounts } from "../../../../machines/launcher/model/mesos-json";
+import { heldVolumes } from "../../../../machines/launcher/model/volume-use";
+import type * as model from "../../../../simulation/mesos/cluster-state";
+import { amountsJson } from "../../../../simulation/mesos/http/resources-json";
+import { MESSAGES } from "../../../../simulation/mesos/messages";
+import { imageNameOf } from "../../../../simulation/mesos/task-info";
 import type { Process } from "../world/machine";
 import type { Agent } from "./agent";
 

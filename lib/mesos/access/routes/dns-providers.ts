@@ -3,7 +3,7 @@ import type { RouterOptions } from "../../node/router-options";
 
 /**
  * The DNS providers that work with lego 4.9.1 as Debian builds it. `lego dnshelp` lists more, which are not in the program.
- * `hetzner` is, but the API that it calls no longer exists. For `cloudflare`, see `launcher/certificates/cloudflare.ts`.
+ * `hetzner` is, but the API that it calls no longer exists. For `cloudflare`, see `machines/launcher/certificates/cloudflare.ts`.
  */
 const DNS_PROVIDERS: readonly string[] = `
   allinkl arvancloud autodns bluecat checkdomain clouddns cloudflare cloudns cloudxns conoha constellix desec

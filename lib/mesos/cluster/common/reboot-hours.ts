@@ -8,7 +8,7 @@ const OFF = "off";
 const TIME = "(?:[01]\\d|2[0-3]):[0-5]\\d";
 const HOURS = new RegExp(`^(${TIME})-(${TIME}|24:00)(?: (\\S+))?$`);
 
-/** The file on the first master, which `launcher/reboots/first-master.ts` describes. */
+/** The file on the first master, which `machines/launcher/reboots/first-master.ts` describes. */
 const PLAN = "/etc/cdktf-mesos/reboots";
 
 /** The hours of a cluster on AWS that names none. */

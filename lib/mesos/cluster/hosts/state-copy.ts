@@ -23,7 +23,7 @@ export class StateCopy extends TerraformElement {
   }
 
   public override toTerraform(): object {
-    // tools/cluster-client/state-copy/declared-clusters.ts reads it
+    // client/cluster/state-copy/declared-clusters.ts reads it
     const comment = {
       stacks: this.stacks().map(({ node }) => node.id),
       masters: this.masters.map(instanceIdOf),

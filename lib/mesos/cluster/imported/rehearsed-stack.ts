@@ -6,7 +6,7 @@ import { PROJECT_COPIES } from "../../../contracts/context-keys";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { SynthesizedStack } from "./synthesized-project";
 
-/** The folder in which a simulation has synthesized another project, if it has: see `tools/simulation/project/other-projects.ts`. */
+/** The folder in which a simulation has synthesized another project, if it has: see `simulation/project/other-projects.ts`. */
 export function copyOf(scope: Construct, project: string): string | undefined {
   return (scope.node.tryGetContext(PROJECT_COPIES) as Record<string, string> | undefined)?.[project];
 }

@@ -1,4 +1,4 @@
-/** Stops the plan for a cluster in another format, with any backend. `tools/migration` is the way through. */
+/** Stops the plan for a cluster in another format, with any backend. `cli/migration` is the way through. */
 import { TerraformStack, TerraformVariable } from "cdktf";
 import type { Construct } from "constructs";
 import { FORMAT, MIGRATION_VARIABLE, type MigrationPhase, OLD_FORMAT_ERROR } from "../../../contracts/format";

@@ -45,7 +45,7 @@ export interface TeardownProps {
  * removed service only loses its key in `for_each`: its provisioner then runs with the input that was stored last. A
  * changed host or key path updates the input in place and runs nothing.
  *
- * Several stacks may share a cluster, so the masters note which one owns each task: see `launcher/commands/owners.ts`.
+ * Several stacks may share a cluster, so the masters note which one owns each task: see `machines/launcher/commands/owners.ts`.
  *
  * @see https://developer.hashicorp.com/terraform/language/resources/provisioners/syntax#destroy-time-provisioners
  */

@@ -5,7 +5,7 @@ REGISTRY_LOGINS=/etc/cdktf-mesos/secrets/docker.json
 REGISTRY_LOCKS=/run/cdktf-mesos-registries
 MASTER_OPTIONS=(--config /etc/cdktf-mesos/secrets/curl --noproxy '*')
 
-# See agent/registry/main.ts: registry_client STEP URL [URL_ON_MASTER]
+# See machines/agent/registry/main.ts: registry_client STEP URL [URL_ON_MASTER]
 registry_client() {
   local lib=${BASH_SOURCE[0]%/*} node=/run/cdktf-mesos-programs/node
   # shellcheck source=/dev/null # of all nodes

@@ -35,7 +35,7 @@ sub state_of {
   return content("/run/cdktf-mesos-task/$_[0]");
 }
 
-# The entries of `settingsFile` in agent/start/supervision.ts.
+# The entries of `settingsFile` in machines/agent/start/supervision.ts.
 sub read_settings {
   my %how = map { $_ => [] } qw(check words variables);
   for (split /\0/, state_of('settings')) {

@@ -1,0 +1,60 @@
+import { Readable } from "node:stream";
+import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
+import { LauncherError } from "../../../../client/cluster/launcher/session";
+import { onHost } from "../../../../client/cluster/ssh/run";
+import { outputOf } from "../../../../client/cluster/ssh/stream";
+import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/pause";
+import { answerRequests } from "../../../support/fake-launcher";
+
+jest.mock("../../../../client/cluster/launcher/sessions");
+jest.mock("../../../../client/cluster/ssh/run");
+jest.mock("../../../../client/cluster/ssh/stream");
+
+const ALL = ["web", "backup"];
+const WORKLOADS: Workloads = { services: ["web"], jobs: ["backup"] };
+
+/** @param masters the names that each has: the job `backup` and services. One without a list has no launcher */
+function ask(
+  masters: Record<string, string[] | undefined>,
+  { noted = "", mesosAnswers = true, stopped = false } = {},
+): Promise<Workloads> {
+  answerRequests((request, { mustAnswer }, host) => {
+    const names = masters[host];
+    if (names === undefined) throw new LauncherError(host, "no-launcher", "");
+    if (mustAnswer && !mesosAnswers) throw new LauncherError(host, "no-leader", "");
+    if (request === "declarations")
+      return names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped }));
+    const unit = stopped ? "inactive" : "active";
+    return names
+      .filter((name) => name !== "backup")
+      .map((service) => ({ service, unit, state: "", mesos: [] }));
+  });
+  jest.mocked(onHost).mockResolvedValue({ host: "", status: 127, stdout: "", stderr: "" });
+  jest.mocked(outputOf).mockImplementation(async function* () {
+    yield* Readable.from([Buffer.from(noted)]);
+  });
+  return askWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
+}
+
+describe("the services and jobs that change-passwords stops", () => {
+  it("are those of the first master, if the others have them too", async () => {
+    expect(await ask({ m1: ALL, m2: ALL, m3: [...ALL, "shop"] })).toEqual(WORKLOADS);
+  });
+
+  it("are refused if a master lacks one, or has no launcher, as after a failed add-masters", async () => {
+    await expect(ask({ m1: ALL, m2: ["web"], m3: undefined })).rejects.toThrow(
+      /^nothing was changed.*\n {2}m2: backup\n {2}m3: web, backup\nIf add-masters has failed/,
+    );
+  });
+
+  it("are not refused after an interruption, or if Mesos does not answer", async () => {
+    const masters = { m1: ALL, m2: [], m3: [] };
+
+    expect(await ask(masters, { noted: "web\nbackup\n" })).toEqual(WORKLOADS);
+    expect(await ask(masters, { mesosAnswers: false })).toEqual(WORKLOADS);
+  });
+
+  it("leave out those that the user has stopped, which the other masters may lack", async () => {
+    expect(await ask({ m1: ALL, m2: [], m3: [] }, { stopped: true })).toEqual({ services: [], jobs: [] });
+  });
+});

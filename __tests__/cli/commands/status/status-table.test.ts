@@ -1,0 +1,50 @@
+import { type ReplicaStatus, isHealthy } from "../../../../client/cluster/replicas";
+import { replicaTable, statusLines } from "../../../../cli/commands/status/status-table";
+import { TERMINAL_WORDS } from "../../../../cli/commands/status/words";
+
+type Task = ReplicaStatus["mesos"][number];
+
+const RUNNING: Task = { framework: "F-1", state: "TASK_RUNNING", agent: "10.0.1.5", declared: true };
+
+function replica(...mesos: readonly Task[]): ReplicaStatus {
+  const task = { task: "web-1-20260101000000", service: "web", image: "web:1" };
+  return { ...task, unit: "active", restarts: 0, state: "TASK_RUNNING", mesos };
+}
+
+describe("a replica is healthy", () => {
+  it.each<[string, boolean, readonly Task[]]>([
+    ["if the master says so of its only task", true, [{ ...RUNNING, well: true }]],
+    ["not while another task of it runs too", false, [{ ...RUNNING, well: true }, RUNNING]],
+    ["not if the master denies it", false, [{ ...RUNNING, well: false }]],
+    ["not if it runs nowhere", false, []],
+  ])("%s", (_when, expected, mesos) => {
+    expect(isHealthy(replica(...mesos))).toBe(expected);
+  });
+
+  it("if it has completed, unless it has routes", () => {
+    const completed = { ...replica(), completed: "F-1" };
+
+    expect([isHealthy(completed), isHealthy({ ...completed, routed: true })]).toEqual([true, false]);
+  });
+});
+
+it("shows a replica once, with its newest definition, and that it has not been healthy yet", () => {
+  const starting = replica({ ...RUNNING, healthy: null, well: false });
+
+  expect(
+    statusLines(TERMINAL_WORDS, [starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }]),
+  ).toEqual([
+    "replica  state    health    agent     address  restarts  image",
+    "web-1    running  starting  10.0.1.5  -        0         web:1",
+    "",
+    "0 of 1 replica is healthy",
+  ]);
+});
+
+it("shortens an image in its middle, to fit the terminal", () => {
+  const long = { ...replica(RUNNING), image: "registry.example.com/a-very-long-name-of-an-image:1.2.3" };
+  const [, row] = replicaTable(TERMINAL_WORDS, [long], 80);
+
+  expect(row).toHaveLength(80);
+  expect(row).toMatch(/ a-very.*….*:1\.2\.3$/);
+});

@@ -1,0 +1,34 @@
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
+import { command } from "../../../cli/commands/replace";
+import { MachineStack } from "../../../cli/deploy/machines/machine-stack";
+import { readStack } from "../../../client/stacks/stack-files";
+
+jest.mock("../../../client/cluster/chosen-cluster", () => ({
+  owningMachines: (project: object) => project,
+  synthesizedProject: jest.fn(),
+}));
+jest.mock("../../../cli/deploy/machines/machine-stack");
+jest.mock("../../../client/cluster/volumes/carry-folders");
+jest.mock("../../../client/stacks/stack-files", () => ({
+  ...jest.requireActual<object>("../../../client/stacks/stack-files"),
+  readStack: jest.fn(),
+}));
+jest.mock("../../../client/terminal/print");
+jest.mock("../../../client/terraform/stack-runner");
+
+// The stacks are as diff or a declined deploy leaves them: they have the edits, so a synth changes nothing.
+test.each([
+  [[], undefined],
+  [["--with-edits"], true],
+])("replace %j takes only its option as consent to undeployed edits", async (options, withEdits) => {
+  const plan = jest.spyOn(MachineStack, "plan").mockRejectedValue(new Error("planned"));
+  const cluster = () => Promise.resolve({ name: "shop" });
+  const agent = { tags: { [CLUSTER_TAG]: "shop", Name: "shop-agent-1" } };
+  jest.mocked(readStack).mockReturnValue({ resource: { aws_instance: { agent } } });
+  jest.mocked(synthesizedProject).mockReturnValue({ folder: ".", stack: "shop", cluster } as never);
+
+  await expect(command.parseAsync(["agent-1", ...options], { from: "user" })).rejects.toThrow("planned");
+
+  expect(plan.mock.lastCall?.[2]).toEqual({ withEdits });
+});

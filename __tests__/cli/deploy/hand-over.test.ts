@@ -1,0 +1,98 @@
+/** The records of the only master must reach the new one, also if the replacement is interrupted. */
+import { mkdtempSync, rmSync } from "node:fs";
+import os from "node:os";
+import { join } from "node:path";
+import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { LauncherError } from "../../../client/cluster/launcher/session";
+import { onEach, onHost } from "../../../client/cluster/ssh/run";
+import {
+  passSavedRecords,
+  refuseInterruptedReplacement,
+  saveRecords,
+} from "../../../cli/deploy/machines/hand-over";
+import { print } from "../../../client/terminal/print";
+import { answerRequests } from "../../support/fake-launcher";
+
+jest.mock("../../../client/cluster/launcher/sessions");
+jest.mock("../../../client/cluster/ssh/run");
+jest.mock("../../../client/terminal/print");
+
+const WEB: HandOver = { name: "web", hash: "h", service: { completions: {} } };
+
+/** The records of the master; undefined if it does not answer. */
+let records: HandOver[] | undefined;
+let received: unknown[];
+let home: string;
+
+beforeEach(() => {
+  [records, received, home] = [[WEB], [], mkdtempSync(join(os.tmpdir(), "hand-over-"))];
+  jest.spyOn(os, "homedir").mockReturnValue(home);
+  const run = { host: "a", status: 0, stdout: "", stderr: "" };
+  jest.mocked(print).mockClear();
+  jest.mocked(onEach).mockImplementation(async (_, hosts) => hosts.map(() => run));
+  answerRequests(
+    (_request, _params, host) => records ?? Promise.reject(new LauncherError(host, "unreachable", "")),
+  );
+  jest.mocked(onHost).mockImplementation(async (_cluster, _host, _command, { input = "" } = {}) => {
+    received.push(
+      ...input
+        .trimEnd()
+        .split("\n")
+        .map((line) => JSON.parse(line.replace(/^\S+/, "")) as unknown),
+    );
+    return run;
+  });
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(home, { recursive: true });
+});
+
+const clusterOn = (instance: string) =>
+  ({ name: "one", masters: ["a"], instanceIds: new Map([["a", instance]]) }) as unknown as DeployedCluster;
+
+it("gives them to the new master once, without the stops of the replacement itself", async () => {
+  await saveRecords(
+    home,
+    clusterOn("old"),
+    async () => void (records = [{ ...WEB, hash: "later", pausedAt: 5 }]),
+  );
+
+  expect(await passSavedRecords(clusterOn("old"))).toEqual([]);
+  expect(await passSavedRecords(clusterOn("new"))).toEqual(["web"]);
+  expect(await passSavedRecords(clusterOn("new"))).toEqual([]);
+  expect(received).toEqual([{ ...WEB, hash: "later" }]);
+});
+
+it.each([
+  ["is gone", "old", undefined],
+  ["is a new one without records", "second", []],
+])("keeps them if the command is run again, and the master %s", async (_, instance, answer) => {
+  await saveRecords(home, clusterOn("old"));
+  records = answer;
+  await saveRecords(home, clusterOn(instance));
+  await passSavedRecords(clusterOn("new"));
+
+  expect([received, jest.mocked(print).mock.calls]).toEqual([[WEB], []]);
+});
+
+it("does not trust those of a failed run after a day, and says that they are lost", async () => {
+  await saveRecords(home, clusterOn("old"));
+  jest.spyOn(Date, "now").mockReturnValue(Date.now() + 25 * 3600 * 1000);
+  records = undefined;
+  await saveRecords(home, clusterOn("old"));
+
+  expect(await passSavedRecords(clusterOn("new"))).toEqual([]);
+  expect(print).toHaveBeenCalledWith(expect.stringContaining("its records are lost"));
+});
+
+it("stops the deploys of that project until the new master has them", async () => {
+  expect(() => refuseInterruptedReplacement(home)).not.toThrow();
+  await saveRecords(home, clusterOn("old"));
+
+  expect(() => refuseInterruptedReplacement(home)).toThrow(/First repeat .* delete .*one-a\.json/);
+  expect(() => refuseInterruptedReplacement(os.tmpdir())).not.toThrow();
+  await passSavedRecords(clusterOn("new"));
+  expect(() => refuseInterruptedReplacement(home)).not.toThrow();
+});

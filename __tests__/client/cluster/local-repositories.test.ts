@@ -1,0 +1,62 @@
+import { spawnSync } from "node:child_process";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { onHost } from "../../../client/cluster/ssh/run";
+import { refuseLostBackups } from "../../../client/cluster/volumes/local-repositories";
+import { replaceMachines } from "../../../cli/deploy/machines/replace-machines";
+import { Sandbox } from "../../rootfs/sandbox";
+import { answerRequests } from "../../support/fake-launcher";
+
+jest.mock("../../../client/cluster/launcher/sessions");
+jest.mock("../../../client/cluster/ssh/run");
+
+const volume = { name: "db", folder: "/db", host: "h", agent: "agent-1", machine: "demo-agent-1" };
+const cluster = { masters: ["m"], volumes: [volume] } as unknown as DeployedCluster;
+
+let box: Sandbox;
+
+/** @param device that of the repository; the root disk is 1 */
+function declare(repository: string, device = 1): void {
+  const command = { environment: { variables: [{ name: "RESTIC_REPOSITORY", value: repository }] } };
+  answerRequests(() => [command]);
+  box.command("stat", `if [[ $3 == / ]]; then echo 1; else echo ${device}; fi`);
+}
+
+beforeEach(() => {
+  box = new Sandbox();
+  box.write("backups/snapshots/4f2a", "");
+  box.command("sudo", 'exec "$@"');
+  jest.mocked(onHost).mockImplementation(async (_, host, command) => {
+    const { status } = spawnSync("sh", ["-c", command], {
+      env: { PATH: `${box.path("bin")}:${process.env.PATH}` },
+    });
+    return { host, status: status ?? 1, stdout: "", stderr: "" };
+  });
+});
+afterEach(() => box.remove());
+
+it("a machine whose root disk has backups is not replaced, even with --accept", async () => {
+  declare(box.path("backups"));
+  const project = { cluster: async () => cluster };
+
+  await expect(
+    replaceMachines(project as never, {} as never, [{ name: volume.machine }] as never, true),
+  ).rejects.toThrow(/the backups of db are in \S+ on the root disk of agent-1.*Set 'repository'/);
+  await refuseLostBackups(cluster, ["demo-agent-2"]);
+});
+
+it.each([
+  ["a bucket", () => declare("s3:s3.amazonaws.com/backups")],
+  ["on another disk", () => declare(box.path("backups"), 2)],
+  ["without backups", () => declare(box.path("empty"))],
+  [
+    "known only to a lost master",
+    () =>
+      answerRequests(() => {
+        throw new Error("no master could be queried");
+      }),
+  ],
+])("a repository that is %s holds nothing up", async (_, prepare) => {
+  prepare();
+
+  await expect(refuseLostBackups(cluster, [volume.machine])).resolves.toBeUndefined();
+});

@@ -1,0 +1,64 @@
+import * as fs from "node:fs";
+import * as os from "node:os";
+import { join } from "node:path";
+import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
+import type { Bastion } from "../../../../client/cluster/ssh/bastion";
+import { recordsFolder } from "../../../../client/cluster/ssh/records";
+import { sshArgs } from "../../../../client/cluster/ssh/ssh-args";
+import { temporaryDirectory } from "../../../simulation/rehearsal/support";
+import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
+
+jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: jest.fn() }));
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+
+function usesBastion(host: string, record: string, bastion: Partial<Bastion>): boolean {
+  jest.mocked(os.homedir).mockReturnValue(directory);
+  fs.mkdirSync(recordsFolder(), { recursive: true });
+  for (const [name, key] of Object.entries({ [`${bastion.host ?? host}:22`]: "A", same: "A", other: "B" }))
+    fs.writeFileSync(join(recordsFolder(), name), `${name} ssh-ed25519 AAAA${key}\n`);
+  const cluster: Partial<DeployedCluster> = {
+    user: "me",
+    sshPort: "22",
+    privateKeyFile: "key",
+    instanceIds: new Map([[host, record]]),
+    bastion: { host, port: 22, ...bastion },
+  };
+  return sshArgs(cluster as DeployedCluster, host).some((arg) => arg.startsWith("ProxyCommand="));
+}
+
+it("a login does not go through a machine to itself", () => {
+  expect(usesBastion("192.0.2.1", "same", {})).toBe(false);
+});
+
+it.each<[string, string, string, Partial<Bastion>]>([
+  ["another address", "192.0.2.2", "same", { host: "192.0.2.1" }],
+  ["an address on loopback", "localhost", "same", {}],
+  ["another user", "192.0.2.1", "same", { user: "jump" }],
+  ["another private key", "192.0.2.1", "same", { key_file: "jump" }],
+  ["another host key", "192.0.2.1", "other", {}],
+  ["no recorded host key", "192.0.2.1", "new", {}],
+])("a login goes through the bastion to a machine with %s", (_, host, record, bastion) => {
+  expect(usesBastion(host, record, bastion)).toBe(true);
+});
+
+it("a command demands the key that ~/.ssh/known_hosts has for a host without a record", () => {
+  jest.mocked(os.homedir).mockReturnValue(directory);
+  const key = makeKeyPair("").public.trim();
+  fs.mkdirSync(join(directory, ".ssh"));
+  fs.writeFileSync(join(directory, ".ssh/known_hosts"), `nas.example,192.0.2.7 ${key}\n`);
+  const cluster: Partial<DeployedCluster> = {
+    user: "me",
+    sshPort: "22",
+    privateKeyFile: "key",
+    instanceIds: new Map(),
+  };
+
+  const args = sshArgs(cluster as DeployedCluster, "192.0.2.7", "own").join(" ");
+
+  expect(args).toContain("StrictHostKeyChecking=yes");
+  expect(fs.readFileSync(/UserKnownHostsFile="(.*?)"/.exec(args)?.[1] ?? "", "utf8")).toBe(
+    `192.0.2.7 ${key}\n`,
+  );
+});

@@ -1,0 +1,109 @@
+/** The program `cdktf-mesos`. The other two in this folder are aliases of it. */
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { Command, type CommanderError, program } from "commander";
+import { addClusterOptions, commandIn } from "../command-line/cluster-options";
+import { withAdvice } from "../command-line/compose-habits";
+import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
+import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
+import { IS_SHOP_ALIAS } from "../sock-shop/alias";
+import { ignoreClosedOutput } from "../../client/terminal/closed-output";
+import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
+import { COMMAND } from "../../client/terminal/command-name";
+import { progress } from "../../client/terminal/print";
+
+const require = createRequire(__filename);
+
+/** The exit code after an error, for each kind of command. */
+const FAILED = { cluster: 2, project: 1 } as const;
+
+const HELP = `
+Run commands in your project's folder. COMMAND --help shows the options and the
+exit codes of each. 0 always means success; other codes differ by command.`;
+
+/**
+ * Runs the command line.
+ *
+ * @param usualKind decides the exit code if no command is named
+ */
+export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
+  const named = commandIn(process.argv.slice(2));
+  const chosen = COMMANDS.find((one) => one.name === named);
+  const kind = chosen?.kind ?? usualKind;
+  const exit = ({ exitCode }: CommanderError): never => process.exit(exitCode === 0 ? 0 : FAILED[kind]);
+  describeProgram().exitOverride(exit);
+  for (const listed of COMMANDS) {
+    const command = listed === chosen ? fullCommand(listed).exitOverride(exit) : new Command(listed.name);
+    const hidden = listed.name === "load-test" && !IS_SHOP_ALIAS;
+    program.addCommand(command.summary(listed.summary).helpGroup(`${listed.group}:`), { hidden });
+  }
+  program.commandsGroup("Help:").helpCommand("help [command]", "Show the options of a command");
+  // a deploy or a rehearsal must finish, even if nobody reads its output
+  if (kind === "project") ignoreClosedOutput();
+  else exitAtClosedOutput();
+  program.parseAsync().catch(async (error: unknown) => {
+    progress(`${COMMAND}: ${await explanation(error)}`);
+    process.exitCode = FAILED[kind];
+  });
+}
+
+async function explanation(error: unknown): Promise<string> {
+  try {
+    // loaded only here, so that commands start faster
+    const { messageOf } =
+      require("../../client/cluster/chosen-cluster") as typeof import("../../client/cluster/chosen-cluster");
+    const { explainedIn } = require("../deploy/failure") as typeof import("../deploy/failure");
+    return await messageOf(explainedIn(process.cwd(), error));
+  } catch {
+    // Ctrl-C also ends the compiler that would load those files.
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+function describeProgram(): Command {
+  const { version } = JSON.parse(readFileSync(join(__dirname, "../../package.json"), "utf8")) as {
+    version: string;
+  };
+  return addClusterOptions(advising(program))
+    .name(COMMAND)
+    .usage("COMMAND [options]")
+    .description("Run your application on a Mesos cluster.")
+    .version(version)
+    .enablePositionalOptions()
+    .configureHelp({ subcommandTerm: (command) => command.name(), visibleOptions: () => [] })
+    .addHelpText("after", `${HELP}\n--version prints the version, which is ${version}.`)
+    .showHelpAfterError("Add --help to see the commands.")
+    .hook("preAction", () => requireUnixLineEnds(__filename))
+    .hook("preAction", refuseUnreadUrl);
+}
+
+/** Loads a command. The options that choose a cluster may come before or after its name. */
+function fullCommand({ name, kind }: ListedCommand): Command {
+  const command = advising(loadCommand(name)).showHelpAfterError("Add --help to see the options.");
+  const own = command.options.length;
+  if (kind === "cluster") addClusterOptions(command);
+  for (const option of command.options.slice(own))
+    command.on(`option:${option.name()}`, (value: string) => program.setOptionValue(option.name(), value));
+  command
+    .version(program.version() ?? "")
+    .options.at(-1)
+    ?.hideHelp();
+  return command.hook("preAction", () => {
+    const [option] = Object.keys(program.opts());
+    if (kind === "project" && option !== undefined)
+      command.error(`error: ${name} has no option '--${option}'`);
+  });
+}
+
+function advising(command: Command): Command {
+  return command.configureOutput({ outputError: (text, write) => write(withAdvice(command.name(), text)) });
+}
+
+/** The reader of the output may close the pipe, as `head` does. */
+function exitAtClosedOutput(): void {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+    process.exit();
+  });
+}

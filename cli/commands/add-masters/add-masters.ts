@@ -1,0 +1,141 @@
+/** The steps from one master to three. docs/reference/maintenance.md explains their order. */
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { GROWING_CLUSTER } from "../../../lib/contracts/terraform-names";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { holdReboots } from "../../../client/cluster/machines/night-reboots";
+import { copyRecords } from "../../deploy/machines/hand-over";
+import { refuseEndedRollbacks } from "../../deploy/machines/rollbacks";
+import { mastersRunTasks } from "../../deploy/machines/replace-machines";
+import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
+import { onEach } from "../../../client/cluster/ssh/run";
+import { feed, outputOf, startScript } from "../../../client/cluster/ssh/stream";
+import type { ApplyOptions } from "../../deploy/apply";
+import { inSteps, type Steps } from "../../deploy/steps";
+import { askMasters } from "../../deploy/summary";
+import { resourcesOf } from "../../../client/stacks/template";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { print, progress } from "../../../client/terminal/print";
+import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
+import { type Growth, growthOf, needsPairing, requireNewHosts } from "./rules";
+
+const SCRIPT = path.join(__dirname, "bin/change-masters");
+
+/** How long a new machine on AWS may take to accept a login, and the pause between tries, in milliseconds. */
+const [BOOT_MS, POLL_MS] = [300_000, 5_000];
+
+const OUTAGE = [
+  "Tasks keep running, with their routes and names, unless the plan above changes them.",
+  "Unchanged services stay stopped or scaled, even if that plan starts or scales them.",
+  "While master-2 joins, usually for a minute, no master leads. No task or job can start then.",
+  "A cluster cannot go back to one master.",
+];
+
+/** @throws Error if the program's edit is refused, or a step fails; the next call continues */
+export function addMasters(options: ApplyOptions): Promise<void> {
+  return inSteps("add-masters", options, async (steps) => {
+    const growth = growthOf(steps.home.template, steps.path, await steps.state());
+    if (growth === undefined) {
+      progress("the cluster has three masters already; deploying what is left");
+      await steps.deployAll();
+    } else {
+      process.env[`TF_VAR_${GROWING_CLUSTER}`] = steps.cluster.name;
+      await review(steps);
+      await grow(steps, growth);
+      await steps.deployOthers();
+    }
+    print("done; the cluster has three masters");
+    if (resourcesOf(steps.home.template, "aws_autoscaling_group").length > 0)
+      print(`agents that AWS scales depend on master-1 until you run: npx ${COMMAND} renew`);
+  });
+}
+
+/** Checks the plan and the machines, and asks. It changes nothing. */
+async function review(steps: Steps): Promise<void> {
+  const { cluster } = steps;
+  const planned = await steps.plan();
+  requireNewHosts(cluster, await steps.clusterAfter(planned));
+  // The address of a new host may have been wrong in an earlier run.
+  refuseRemovedMachines(planned.plan, /Master[23]/);
+  refuseEndedRollbacks(planned, await askMasters(planned));
+  for (const host of earlierNodes(cluster)) await run(cluster, host, "check");
+  await steps.ask(planned, OUTAGE, "Add two masters?");
+}
+
+async function grow(steps: Steps, growth: Growth): Promise<void> {
+  progress("step 1 of 5: setting up the new machines");
+  await steps.apply(await steps.plan(growth.machines));
+  const whole = await steps.plan();
+  const cluster = await steps.clusterAfter(whole);
+  const [first = "", second = ""] = cluster.masters;
+  const known = async (host: string) => (await run(cluster, host, "check")).split(" ");
+  await awaitLogin(cluster, second, steps.signal);
+  const addresses = await known(second);
+  await holdReboots(steps.cluster, progress);
+
+  progress("step 2 of 5: master-2 joins");
+  if (needsPairing(whole.plan ?? {}, growth, (await known(first)).length))
+    await pair(steps, cluster, growth, addresses);
+  await run(cluster, second, "step-down");
+
+  progress("step 3 of 5: master-3 joins");
+  await steps.apply(await steps.plan([growth.second, growth.third]));
+
+  progress("step 4 of 5: giving the earlier machines the addresses of all masters");
+  for (const host of earlierNodes(steps.cluster)) {
+    steps.signal.throwIfAborted();
+    progress(`  ${nodeNames(steps.cluster).get(host)}`);
+    await run(steps.cluster, host, "follow", String(mastersRunTasks(cluster)), ...addresses);
+  }
+
+  progress("step 5 of 5: giving the new masters the services, images and certificates");
+  await steps.apply(await steps.plan([growth.record], [growth.record]));
+  const rest = await steps.plan();
+  refuseRemovedMachines(rest.plan);
+  await copyRecords(cluster);
+  await steps.apply(rest);
+}
+
+/** Makes the first two masters a majority of three. If that fails, the first one leads alone again. */
+async function pair(
+  steps: Steps,
+  cluster: DeployedCluster,
+  growth: Growth,
+  addresses: readonly string[],
+): Promise<void> {
+  const [first = "", second = ""] = cluster.masters;
+  // planned first, to keep the time without a leader short
+  const join = await steps.plan([growth.second], [growth.second]);
+  await run(cluster, second, "stand-by");
+  try {
+    await feed(
+      outputOf(startScript(cluster, first, SCRIPT, "send-registry")),
+      startScript(cluster, second, SCRIPT, "take-registry"),
+    );
+    await run(cluster, first, "serve-among", ...addresses);
+    await steps.apply(join);
+  } catch (error) {
+    progress("master-2 has not joined, so master-1 goes back to leading alone");
+    const report = ({ message }: Error) => progress(message);
+    await run(cluster, second, "stand-by").catch(report);
+    await run(cluster, first, "serve-alone").catch(report);
+    throw error;
+  }
+}
+
+/** If the time is up, the next login reports why. */
+async function awaitLogin(cluster: DeployedCluster, host: string, signal: AbortSignal): Promise<void> {
+  const deadline = Date.now() + BOOT_MS;
+  while ((await onEach(cluster, [host], "true"))[0]?.status !== 0 && Date.now() < deadline)
+    await sleep(POLL_MS, undefined, { signal });
+}
+
+/** The agents and the first master. After an interrupt, the outputs may list the new masters too. */
+function earlierNodes(cluster: DeployedCluster): string[] {
+  return agentsFirst(cluster).filter((host) => cluster.masters.indexOf(host) < 1);
+}
+
+async function run(cluster: DeployedCluster, host: string, ...args: string[]): Promise<string> {
+  return (await text(outputOf(startScript(cluster, host, SCRIPT, ...args)))).trim();
+}

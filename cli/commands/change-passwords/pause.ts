@@ -1,0 +1,148 @@
+/** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import { NotDeployed } from "../../../client/cluster/not-deployed";
+import {
+  askReplicas,
+  declaredReplicas,
+  hasCompleted,
+  isStopped,
+  type ReplicaStatus,
+} from "../../../client/cluster/replicas";
+import { outputOf, startScript } from "../../../client/cluster/ssh/stream";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { progress } from "../../../client/terminal/print";
+
+const SCRIPT = path.join(__dirname, "bin/pause-cluster");
+
+/** How many services are stopped or started at the same time. */
+const AT_ONCE = 6;
+
+/** Names of the services and jobs to stop, and to start again. */
+export interface Workloads {
+  readonly services: readonly string[];
+  readonly jobs: readonly string[];
+}
+
+/**
+ * Leaves out services that have completed, and everything that the user has stopped.
+ *
+ * @param noted names that an interrupted run has stopped
+ */
+export function workloadsAmong(
+  replicas: readonly ReplicaStatus[],
+  declarations: readonly Pick<Declaration, "name" | "isJob" | "isPaused">[],
+  noted: readonly string[],
+): Workloads {
+  const active = replicas.filter(
+    (one) => noted.includes(one.service) || !(isStopped(one) || hasCompleted(one)),
+  );
+  const jobs = declarations.filter(
+    ({ name, isJob, isPaused }) => isJob && (!isPaused || noted.includes(name)),
+  );
+  return { services: [...new Set(active.map(({ service }) => service))], jobs: jobs.map(({ name }) => name) };
+}
+
+/**
+ * Asks the masters.
+ *
+ * @throws Error if a master could not start one of them again
+ */
+export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
+  const { replicas, declarations } = await installedOn(cluster);
+  const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n")).filter(Boolean);
+  const workloads = workloadsAmong(replicas, declarations, noted);
+  // After an interruption, or without Mesos, only this command can bring the cluster back.
+  if (noted.length === 0 && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
+    await requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
+  return workloads;
+}
+
+/** Each master starts the services again from its own definitions. A new one has none until a deploy has finished. */
+async function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[]): Promise<void> {
+  const problems: string[] = [];
+  for (const master of cluster.masters.slice(1)) {
+    const { replicas, declarations } = await installedOn({ ...cluster, masters: [master] });
+    const known = [...replicas.map(({ service }) => service), ...declarations.map(({ name }) => name)];
+    const missing = names.filter((name) => !known.includes(name));
+    if (missing.length > 0) problems.push(`  ${master}: ${missing.join(", ")}`);
+  }
+  if (problems.length === 0) return;
+  throw new Error(
+    [
+      "nothing was changed, because these masters lack services or jobs, and could not start them again:",
+      ...problems,
+      `If add-masters has failed, run it again; otherwise run: npx ${COMMAND} deploy --repair`,
+      "If you cannot deploy because the secret is lost, stop each of them first:",
+      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/api pause name=NAME`,
+    ].join("\n"),
+  );
+}
+
+/** Asks the first master. */
+async function installedOn(
+  cluster: DeployedCluster,
+): Promise<{ replicas: ReplicaStatus[]; declarations: Declaration[] }> {
+  const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
+  return { replicas: await installedReplicas(cluster), declarations };
+}
+
+/** The replicas that the first master declares. */
+export function installedReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return declaredReplicas(cluster).catch(noneWithoutLauncher);
+}
+
+/** A cluster without tasks has no launcher. */
+function noneWithoutLauncher(error: Error): [] {
+  if (error instanceof NotDeployed) return [];
+  throw error;
+}
+
+/** Stops the tasks cleanly, while the old passwords still work. */
+export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
+  await onMasters(cluster, "note", ...workloads.services, ...workloads.jobs);
+  // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
+  if (await mesosAnswers(cluster)) await forEach(cluster, "pause", workloads);
+  else progress("  Mesos does not answer, so no task can be stopped; going on");
+}
+
+export async function stopMesos(cluster: DeployedCluster): Promise<void> {
+  await onMasters(cluster, "stop-mesos");
+}
+
+export async function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
+  await forEach(cluster, "resume", workloads);
+  await onMasters(cluster, "forget");
+}
+
+function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
+  return askReplicas(cluster).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** A failure does not keep the others from being stopped or started. */
+async function forEach(
+  cluster: DeployedCluster,
+  request: "pause" | "resume",
+  { services, jobs }: Workloads,
+): Promise<void> {
+  const [names, problems] = [[...jobs, ...services], new Set<string>()];
+  const work = async (): Promise<void> => {
+    for (let name; (name = names.shift()) !== undefined;)
+      for (const { host, error } of await mastersOf(cluster).each(request, { name }))
+        if (error) problems.add(`${host}${error.isMissed ? " could not be reached" : ""}: ${error.message}`);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  if (problems.size > 0) throw new Error([...problems].join("; "));
+}
+
+function onMasters(cluster: DeployedCluster, ...args: string[]): Promise<string[]> {
+  return Promise.all(
+    cluster.masters.map((host) => text(outputOf(startScript(cluster, host, SCRIPT, ...args)))),
+  );
+}

@@ -1,0 +1,54 @@
+import { Command } from "commander";
+import { cluster } from "../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { askAny } from "../../client/cluster/launcher";
+import { serviceHost } from "../../client/cluster/nodes";
+import {
+  askReplicas,
+  replicasAmong,
+  type ReplicaStatus,
+  runningReplica,
+} from "../../client/cluster/replicas";
+import { forwardPort } from "../../client/cluster/ssh/forward-port";
+import { CLUSTER_HELP } from "../command-line/help";
+import { portNumber } from "../command-line/parsers";
+import { COMMAND } from "../../client/terminal/command-name";
+
+/** Only root may listen below this port. */
+const FIRST_FREE_PORT = 1024;
+
+export const command: Command = new Command("connect")
+  .description("Forward a port of this computer to a service, such as a database, until Ctrl-C.")
+  .argument("<service>")
+  .argument("[port]", "port of the service (default: its only one)", portNumber)
+  .option("--port <number>", "local port (default: the same, plus 8000 if it is below 1024)", portNumber)
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (service: string, remote: number | undefined, options: { port?: number }) =>
+    connect(await cluster(), service, { remote, local: options.port }),
+  );
+
+/** Forwards a port of this computer to a service until Ctrl-C. */
+async function connect(
+  cluster: DeployedCluster,
+  service: string,
+  ports: { readonly remote?: number; readonly local?: number },
+): Promise<void> {
+  const { replica } = runningReplica(replicasAmong(await askReplicas(cluster), service), service);
+  const remote = ports.remote ?? (await onlyPort(cluster, replica));
+  const port = ports.local ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
+  await forwardPort(cluster, {
+    port,
+    target: `${serviceHost(replica.service)}:${remote}`,
+    address: `localhost:${port}`,
+  });
+}
+
+async function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): Promise<number> {
+  const { tcpPorts: ports } = await askAny(cluster, "describe-task", { task: replica.task });
+  const [port] = ports;
+  if (port !== undefined && ports.length === 1) return port;
+  const declared = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;
+  throw new Error(
+    `${replica.service} declares ${declared}; name one: npx ${COMMAND} connect ${replica.service} PORT`,
+  );
+}

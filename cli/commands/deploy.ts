@@ -1,0 +1,38 @@
+import { createRequire } from "node:module";
+import { type Command, Option } from "commander";
+import { APPLY_HELP, STACK_HELP, planCommand } from "../command-line/deploy-options";
+import type { DeployOptions } from "../deploy/deploy";
+import { afterSynth, requireTerminal } from "../deploy/start";
+import { COMMAND } from "../../client/terminal/command-name";
+
+const require = createRequire(__filename);
+
+const HELP = `
+--no-start installs the services and jobs that do not run, so that you can prepare them with the command run. It starts, restarts
+and removes none. The next deploy does the rest.
+${STACK_HELP}
+${APPLY_HELP}
+
+Examples:
+  $ npx ${COMMAND} deploy
+  $ npx ${COMMAND} deploy web
+  $ npx ${COMMAND} deploy staging
+  $ npx ${COMMAND} deploy --pull
+  $ npx ${COMMAND} deploy --repair
+  $ npx ${COMMAND} deploy --no-start
+  $ npx ${COMMAND} deploy services --auto-approve`;
+
+export const command: Command = planCommand("deploy")
+  .description("Show what would change, ask, and deploy the stacks in the order of their dependencies.")
+  .option("--auto-approve", "do not ask; needed without a terminal")
+  .option("--skip-url-check", "do not request the URLs afterwards; the same as CDKTF_MESOS_URL_CHECK=off")
+  .addOption(
+    new Option("--no-start", "install services and jobs, but start none").conflicts(["pull", "repair"]),
+  )
+  .addOption(new Option("--for-run").hideHelp())
+  .addHelpText("after", HELP)
+  .action(async (names: string[], options: DeployOptions) => {
+    requireTerminal(options);
+    const load = () => require("../deploy/deploy") as typeof import("../deploy/deploy");
+    await (await afterSynth(options, load)).deploy(names, options);
+  });

@@ -1,0 +1,41 @@
+import { withoutEscapes } from "../../../lib/contracts/escapes";
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import { localTime } from "../../../client/terminal/past-time";
+
+export type { ClusterEvent };
+
+/** Removes control characters from the texts of an event. They can come from tasks and registries. */
+export function plainEvent(event: ClusterEvent): ClusterEvent {
+  const plain = (value: unknown) =>
+    typeof value === "string" ? withoutEscapes(value).replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ") : value;
+  return {
+    ...event,
+    ...Object.fromEntries(Object.entries(event).map(([key, value]) => [key, plain(value)])),
+  };
+}
+
+const WORDS: Readonly<Record<string, string>> = {
+  healthy: "is healthy",
+  unhealthy: "is unhealthy",
+  moving: "is moving to another agent",
+  unmeasured: "lacks a measurement of its load",
+  waiting: "waits to start",
+  "agent-behind": "does not follow changes",
+  damaged: "has a damaged file",
+  leader: "is the leading master",
+  "agent-lost": "does not answer the leading master",
+  "agent-back": "is back",
+};
+
+/** A line for people. @param names of machines, by their addresses */
+export function eventLine(event: ClusterEvent, names?: ReadonlyMap<string, string>): string {
+  const { time, kind, task, state, reason } = event;
+  const machine = names?.get(event.machine ?? "") ?? event.machine;
+  // Its reason is a whole sentence.
+  if (kind === "refused") return `${localTime(time)} ${reason}`;
+  if (kind === "scaled") return `${localTime(time)} ${task} was scaled ${reason}`;
+  const subject = task?.replace(/-\d{14}$/, "") ?? machine;
+  const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
+  const why = reason ?? (kind === "failed" ? state : undefined);
+  return `${localTime(time)} ${subject} ${WORDS[kind] ?? kind}${place}${why === undefined ? "" : `: ${why}`}`;
+}

@@ -1,0 +1,68 @@
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { Command } from "commander";
+import { loginEnvironment } from "../../client/cluster/aws-cli";
+import { skipSynthOption } from "../command-line/synth-option";
+import { masterOf } from "../machine-image/packer-template";
+import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
+import { readStack } from "../../client/stacks/stack-files";
+import { COMMAND } from "../../client/terminal/command-name";
+import { providerSettings } from "../../client/terraform/provider-settings";
+
+const require = createRequire(__filename);
+
+const HELP = `
+It starts a machine in your AWS account, installs the programs of masters and agents, and makes an image of it. At the end only the
+image is left, which costs about $0.10 a month. This takes about ten minutes.
+
+Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS credentials that you deploy with. If the cluster's
+provider assumes a role, it also needs the AWS CLI.
+
+Exit codes:
+  0  the image was made
+  1  the synth or Packer failed, or an argument is wrong
+
+Example:
+  $ npx ${COMMAND} image --region eu-west-1`;
+
+const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
+
+interface Options extends SynthOptions {
+  readonly name: string;
+  readonly region?: string;
+  readonly subnet?: string;
+}
+
+export const command: Command = new Command("image")
+  .description("Make a machine image (AMI) with all programs, from which machines boot in seconds.")
+  .argument(
+    "[folder]",
+    "folder of the synthesized stack with the cluster",
+    join("cdktf.out", "stacks", "mesos"),
+  )
+  .option(
+    "--name <name>",
+    "name of the image",
+    `mesos-node-${new Date().toISOString().replace(/\D/g, "").slice(0, 14)}`,
+  )
+  .option("--region <region>", "region of the image (default: that of the cluster's AWS provider)")
+  .option("--subnet <id>", "public subnet for the machine, if the account has no default VPC")
+  .addOption(skipSynthOption())
+  .addHelpText("after", HELP)
+  .action(image);
+
+async function image(folder: string, { name, skipSynth, region: given, subnet }: Options): Promise<void> {
+  synthesizeFor(folder, { skipSynth });
+  const { makeImage } =
+    require("../machine-image/make-image") as typeof import("../machine-image/make-image");
+  const stack = readStack(folder);
+  const provider = providerSettings(stack, masterOf(stack).address);
+  const wanted = given || provider.region || TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION;
+  const env = loginEnvironment({ region: wanted, provider });
+  const { id, region, sshUser } = await makeImage(stack, name, { region: wanted, subnet }, env);
+  process.stdout.write(`
+Made ${id} in ${region}. New machines use it with
+  "machineImage": "${id}"                              in "context" of cdktf.json, or
+  image: MachineImage.fromId("${id}", "${sshUser}")    in your own stack.
+`);
+}

@@ -1,0 +1,99 @@
+import { Command } from "commander";
+import { cluster } from "../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { holdingStarts } from "../../client/cluster/hold-starts";
+import {
+  askReplicas,
+  replicaName,
+  replicasAmong,
+  type ReplicaStatus,
+  type TaskStatus,
+} from "../../client/cluster/replicas";
+import { serviceNames } from "../../client/cluster/service-names";
+import { onEach } from "../../client/cluster/ssh/run";
+import { clusterHelp } from "../command-line/help";
+import { parser } from "../command-line/parsers";
+import { COMMAND } from "../../client/terminal/command-name";
+import { print, warn } from "../../client/terminal/print";
+import { loginHost } from "./exec/chosen-replicas";
+import { enterTaskLine } from "./exec/enter-task";
+import { stop } from "./stop";
+
+/** The signals of Linux, from 1 on. This computer may have other numbers. */
+const SIGNALS = (
+  "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT " +
+  "CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
+).split(" ");
+const [KILL, LAST] = [9, 64];
+
+const HELP = `
+The main process of each replica gets the signal. After SIGKILL, a service stays
+stopped until you start it. If another signal ends a replica, that counts as any
+other exit. It does not work for jobs, or on agents that AWS scales.
+
+Examples:
+  $ npx ${COMMAND} kill -s HUP proxy
+  $ npx ${COMMAND} kill worker
+${clusterHelp("all replicas that run got the signal", "one did not get it, or a master could not be reached")}`;
+
+export const command: Command = new Command("kill")
+  .description("Send a signal to services.")
+  .argument("[service...]", "or applications")
+  .option(
+    "-s, --signal <signal>",
+    "its name or number (default: SIGKILL)",
+    parser("a signal like HUP, SIGUSR1 or 15", signalNumber),
+  )
+  .option("--all", "send it to all services")
+  .addHelpText("after", HELP)
+  .action(kill);
+
+function signalNumber(text: string): number | undefined {
+  const number = /^\d+$/.test(text)
+    ? Number(text)
+    : SIGNALS.indexOf(text.toUpperCase().replace(/^SIG/, "")) + 1;
+  return number >= 1 && number <= LAST ? number : undefined;
+}
+
+async function kill(
+  typed: string[],
+  { signal = KILL, all = false }: { signal?: number; all?: boolean },
+): Promise<void> {
+  // An empty variable in a script must not kill everything.
+  if ((typed.length === 0) !== all) throw new Error("name the services that get the signal, or use --all");
+  const number = typed.find((word) => /^-\d+$/.test(word));
+  if (number !== undefined) throw new Error(`write -s ${number.slice(1)} instead of ${number}`);
+  const deployed = await cluster();
+  const replicas = await askReplicas(deployed);
+  for (const service of serviceNames(typed, replicas)) {
+    const running = replicasAmong(replicas, service).flatMap((replica) =>
+      replica.mesos
+        .filter(({ state }) => /^TASK_(?:RUNNING|KILLING)$/.test(state))
+        .map((task) => ({ replica, task })),
+    );
+    if (running.length === 0) warn(`${service} does not run`);
+    const deliver = async (): Promise<void> => {
+      for (const { replica, task } of running)
+        await send(deployed, replica, task, signal).catch((error: Error) => {
+          warn(`${replicaName(replica)} did not get the signal: ${error.message}`);
+          process.exitCode = 1;
+        });
+      if (signal === KILL) await stop(deployed, service);
+    };
+    // Otherwise the launcher would restart a replica between its end and the stop.
+    await (signal === KILL && running.length > 0 ? holdingStarts(deployed, deliver) : deliver());
+  }
+}
+
+async function send(
+  deployed: DeployedCluster,
+  replica: ReplicaStatus,
+  task: TaskStatus,
+  signal: number,
+): Promise<void> {
+  const host = await loginHost(deployed, replica, task);
+  const [run] = await onEach(deployed, [host], enterTaskLine(["--signal", task.framework, `${signal}`]));
+  if (run?.status !== 0) throw new Error(run?.stderr.replace(`${COMMAND}: `, ""));
+  const name = SIGNALS[signal - 1];
+  print(`${replicaName(replica)} got ${name === undefined ? `signal ${signal}` : `SIG${name}`}`);
+}

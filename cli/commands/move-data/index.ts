@@ -1,0 +1,218 @@
+import { Command } from "commander";
+import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
+import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
+import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
+import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
+import { dataRecords } from "../../deploy/kept-data";
+import type { EditOptions } from "../../deploy/machines/other-edits";
+import { buildsAndChecks } from "../../deploy/prepare-first";
+import { hostOf } from "../../../client/cluster/nodes";
+import { askJobs } from "../../../client/cluster/jobs";
+import { askReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
+import { outputOf, type Stream } from "../../../client/cluster/ssh/stream";
+import type { SynthOptions } from "../../../client/stacks/current-stacks";
+import { type PlanScope, StackRunner } from "../../../client/terraform/stack-runner";
+import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
+import { startVolumeData, switchData, unpack } from "../../../client/cluster/volumes/volume-data";
+import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
+import { pause } from "../../../client/cluster/volumes/volume-users";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { print, progress } from "../../../client/terminal/print";
+import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
+import { makingRoom } from "./make-room";
+import { isOfApplication, recordedTasks } from "./recorded-tasks";
+
+/** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
+const ALIVE_MS = 10_000;
+
+const HELP = `
+It deploys the volumes, pauses each task, copies its data through this
+computer, and deploys the services. If the copying fails, the task goes on as
+before. It refuses services with several replicas.
+${CLUSTER_HELP}`;
+
+export const command: Command = new Command("move-data")
+  .description(
+    "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
+      "Run it instead of a deploy.",
+  )
+  .addOption(withEditsOption())
+  .addOption(skipSynthOption())
+  .addHelpText("after", HELP)
+  .action((options: SynthOptions & EditOptions) => moveData(synthesizedProject(options), options));
+
+/**
+ * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.
+ *
+ * @throws Error if a step fails; a task whose data was not copied goes on
+ */
+async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
+  const replicas = await askReplicas(await project.cluster());
+  const tasks = await tasksToMove(project, replicas, { withEdits });
+  if (tasks.length === 0) {
+    print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
+    return;
+  }
+  refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
+  // This refuses a service with several replicas before another one is stopped.
+  for (const task of tasks) sourceOf(replicas, task);
+  const edits = { withEdits, movesData: true, intended: tasks.map(({ name }) => name) };
+  const runners = [...new Set(tasks.map(({ stack }) => stack))].map((stack) =>
+    StackRunner.open(project.folder, stack),
+  );
+  try {
+    await createVolumes(project, edits);
+    // Their plans need the volumes. No task has been stopped yet.
+    for (const runner of runners) await prepare(runner, edits);
+    const cluster = await project.cluster();
+    for (const task of tasks) await moveTask(cluster, task);
+  } catch (error) {
+    progress(
+      "run move-data again before you deploy: a deploy would restart tasks without the data that is not moved yet",
+    );
+    throw error;
+  }
+  // To refuse edits now would leave the services down.
+  const checked = { edits: { withEdits: true, movesData: true } };
+  try {
+    for (const runner of runners)
+      await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)));
+  } catch (error) {
+    progress(`the data is in its volumes; to start the services with it, run: npx ${COMMAND} deploy`);
+    throw error;
+  }
+  print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
+}
+
+/** A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
+function scopeOf({ template }: StackRunner): PlanScope {
+  return { replaced: dataRecords(template) };
+}
+
+/** Checks the plan and the agents, and builds the images. If one of these failed later, the services would stay down. */
+async function prepare(runner: StackRunner, edits: EditOptions): Promise<void> {
+  const targets = await runner.withPlan(scopeOf(runner), async (planned) => {
+    await checkPlan(planned, edits);
+    return buildsAndChecks(planned);
+  });
+  if (targets.length > 0) await deploy(runner, { edits }, { targets });
+}
+
+async function tasksToMove(
+  project: DeployedProject,
+  replicas: readonly ReplicaStatus[],
+  edits: EditOptions,
+): Promise<DeclaredTask[]> {
+  const declared = declaredTasks(project);
+  const lacking = declared.filter(
+    ({ name, volumes }) =>
+      volumes.length > 0 && replicas.some((one) => one.service === name && !hasOwnVolumes(one)),
+  );
+  const recorded = await recordedTasks(project, declared, () => createVolumes(project, edits));
+  // The services of an application get folders too, for the files that a deploy uploads.
+  const others = lacking.filter(
+    ({ name, stack, volumes }) =>
+      volumes.every(({ subPath }) => subPath === undefined) || !isOfApplication(project, stack, name),
+  );
+  // A task may get a volume of its own, and a folder for another VOLUME of its image.
+  const withOwn = (task: DeclaredTask): DeclaredTask => {
+    const own = others.find(({ name }) => name === task.name)?.volumes ?? [];
+    const more = task.volumes.filter(({ path }) => !own.some((one) => `${path}/`.startsWith(`${one.path}/`)));
+    return { ...task, volumes: [...own, ...more] };
+  };
+  return [
+    ...others.filter(({ name }) => !recorded.some((one) => one.name === name)),
+    ...recorded.map(withOwn),
+  ];
+}
+
+function hasOwnVolumes({ volumes = [] }: ReplicaStatus): boolean {
+  return volumes.some(({ path }) => path !== IMAGE_VOLUMES_PATH);
+}
+
+/** Deploys the stack of the cluster, but none of its services. */
+async function createVolumes(project: DeployedProject, edits: EditOptions): Promise<void> {
+  const runner = StackRunner.open(project.folder, project.stack);
+  const offers = offersIn(runner.template);
+  if (offers.length === 0)
+    throw new Error(`the stack ${project.stack} has no volumes; name the one that has with --stack`);
+  await deploy(runner, { edits }, { targets: runner.hasServices ? offers : [] });
+}
+
+async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanScope): Promise<void> {
+  progress(`deploying ${runner.name}`);
+  await applyKeepingMachines(runner, scope, options);
+}
+
+/** Copies the data of a task while it is frozen, and stops its service. */
+async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<void> {
+  const { name, volumes } = task;
+  const running = sourceOf(await askReplicas(cluster), task);
+  if (running === undefined) return;
+  const host = await hostOf(cluster, running.agent);
+  const hold = startVolumeData(cluster, host, "hold", running.task);
+  const alive = setInterval(() => hold.input.write("\n"), ALIVE_MS);
+  try {
+    const pid = await firstLine(hold);
+    for (const { name: volumeName, path, subPath } of volumes) {
+      const volume = volumeNamed(cluster, volumeName);
+      progress(`copying ${path} of ${name} to the volume ${volumeName}`);
+      await holdingVolume(cluster, volume, { kind: "move" }, async (held) => {
+        await unpack(cluster, held, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
+        await switchData(cluster, held, { subPath });
+      });
+    }
+    // rejects if the task has resumed meanwhile
+    await Promise.race([hold.ended, Promise.resolve()]);
+    await pause(cluster, name);
+    hold.input.write("kill\n");
+  } finally {
+    clearInterval(alive);
+    hold.input.end();
+  }
+  await hold.ended;
+}
+
+/** @throws Error if the data is in a volume, and no container can give it: the service would start without it */
+function sourceOf(
+  replicas: readonly ReplicaStatus[],
+  { name, isRecorded, isInVolume }: DeclaredTask,
+): ReturnType<typeof runningTask> {
+  const running = runningTask(replicas, name, isRecorded);
+  if (running !== undefined || !isInVolume) return running;
+  throw new Error(
+    `${name} must run, because its data is copied through its container; run npx ${COMMAND} start ${name}, and then move-data again`,
+  );
+}
+
+/** The task with the data of a service; undefined if there is none, as after an earlier run has stopped it. */
+export function runningTask(
+  all: readonly ReplicaStatus[],
+  service: string,
+  mayHaveVolumes = false,
+): { readonly task: string; readonly agent: string } | undefined {
+  const replicas = all.filter((replica) => replica.service === service);
+  if (!mayHaveVolumes && replicas.some(hasOwnVolumes)) return undefined;
+  const tasks = replicas.flatMap(({ task, mesos }) => mesos.map((one) => ({ task, ...one })));
+  if (tasks.length <= 1) return tasks[0];
+  throw new Error(
+    `${service} must have one task whose data is moved, got ${tasks.length}; deploy it with one replica first`,
+  );
+}
+
+/** Reads on until the program ends, so that the connection stays open. */
+function firstLine({ output, ended }: Stream): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const read = async () => {
+      let printed = "";
+      for await (const chunk of output) {
+        printed += String(chunk);
+        if (printed.includes("\n")) resolve(printed.trim());
+      }
+      await ended;
+    };
+    read().catch(reject);
+  });
+}

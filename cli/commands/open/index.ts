@@ -1,0 +1,66 @@
+import { Command, Option } from "commander";
+import { cluster } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { portStates } from "../../../client/cluster/published-ports";
+import { askReplicas } from "../../../client/cluster/replicas";
+import { askRouters, routeStates } from "../../../client/cluster/routes";
+import { proxySites, urlsOf } from "../../../client/cluster/urls";
+import { clusterHelp } from "../../command-line/help";
+import { portNumber } from "../../command-line/parsers";
+import { IS_SHOP_ALIAS } from "../../sock-shop/alias";
+import { print, progress } from "../../../client/terminal/print";
+import { checkRoutes } from "./check-routes";
+import { openMonitoring } from "./monitoring-page";
+
+export const command: Command = new Command("open")
+  .description("Print the URLs of the application's routes.")
+  .option(
+    "--addresses",
+    "print where the cluster answers instead: CDKTF_MESOS_URL if set, otherwise the load balancer or each agent",
+    IS_SHOP_ALIAS || undefined,
+  )
+  .addOption(
+    new Option("--check", "also request the URLs from this computer, and explain any failure").conflicts(
+      "monitoring",
+    ),
+  )
+  .option("--monitoring", "print the URL of the monitoring page instead, and forward it until Ctrl-C")
+  .option("--port <number>", "local port of the monitoring page", portNumber, 9090)
+  .addHelpText("after", clusterHelp("it succeeded", "with --check, a URL does not work"))
+  .action(async (options: { addresses?: boolean; check?: boolean; monitoring?: boolean; port: number }) => {
+    if (options.monitoring) await openMonitoring(await cluster(), options.port);
+    else if (options.addresses && !options.check) printFronts(await cluster());
+    else await openRoutes(await cluster(), options.check);
+  });
+
+function printFronts({ fronts }: DeployedCluster): void {
+  for (const url of fronts) print(url);
+}
+
+/**
+ * Prints the URLs of the routes that the routers serve, whichever stack declares them. Without routes, it prints those of the load balancers.
+ *
+ * @throws Error if there are neither
+ */
+async function openRoutes(cluster: DeployedCluster, check = false): Promise<void> {
+  const replicas = await askReplicas(cluster);
+  const reports = await askRouters(cluster, replicas);
+  const routes = routeStates(reports);
+  const { urls, note } = urlsOf(
+    [
+      ...routes.map(({ route, certificateEnd }) => ({ route, hasCertificate: certificateEnd !== null })),
+      ...proxySites(portStates(reports)),
+    ],
+    cluster,
+  );
+  if (urls.length === 0) {
+    throw new Error(
+      replicas.some(({ routed }) => routed) && portStates(reports).length === 0
+        ? "no agent could be asked for its routes; run this with the stack that creates the cluster, and see that an agent is up"
+        : "no task has a route; give one 'routes' and the cluster 'router', and deploy",
+    );
+  }
+  for (const url of urls) print(url);
+  if (note !== undefined) progress(note);
+  if (check) await checkRoutes(cluster, reports);
+}

@@ -1,0 +1,38 @@
+import { Command } from "commander";
+import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
+import { COMMAND } from "../../client/terminal/command-name";
+import { progress } from "../../client/terminal/print";
+import { readText } from "../../client/terminal/read-text";
+
+const HELP = `
+A cluster needs a majority of its masters: of 3 masters one may be down, of 5 two, of 1 none. This command refuses a plan
+that destroys, replaces or stops more at once, and prints how to make the change safely. A plan that destroys everything
+passes, because that is deliberate.
+
+Exit codes:
+  0  the plan is safe, or accepted
+  1  the plan is refused
+  2  the plan could not be read
+
+Examples:
+  $ terraform -chdir=cdktf.out/stacks/mesos plan -out=next.plan
+  $ terraform -chdir=cdktf.out/stacks/mesos show -json next.plan | npx ${COMMAND} plan-guard
+  $ terraform -chdir=cdktf.out/stacks/mesos apply next.plan`;
+
+export const command: Command = new Command("plan-guard")
+  .description("Refuse a plan that removes or stops too many masters at once.")
+  .argument("[file]", "the plan in JSON, as terraform show -json prints it (default: standard input)")
+  .option("--accept", "accept the plan, and only warn about what is lost")
+  .addHelpText("after", HELP)
+  .action(guard);
+
+function guard(file: string | undefined, { accept }: { readonly accept?: boolean }): void {
+  try {
+    const tooMuch = masterLosses(readPlan(readText(file ?? 0))).filter(isTooMuch);
+    process.stderr.write(tooMuch.map((loss) => `plan-guard: ${refusal(loss).join("\n")}\n`).join("\n"));
+    process.exitCode = tooMuch.length === 0 || accept === true ? 0 : 1;
+  } catch (error) {
+    progress(`plan-guard: ${file ?? "standard input"}: ${(error as Error).message}`);
+    process.exitCode = 2;
+  }
+}

@@ -1,0 +1,130 @@
+import { writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { Command, InvalidArgumentError } from "commander";
+import { skipSynthOption } from "../command-line/synth-option";
+import type { Cluster } from "../inspect/clusters";
+import type { Target } from "../inspect/reach";
+import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
+import { outputFolder, readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
+import { COMMAND } from "../../client/terminal/command-name";
+
+const require = createRequire(__filename);
+const analysis = () => require("../inspect/reach") as typeof import("../inspect/reach");
+const reading = () => require("../inspect/clusters") as typeof import("../inspect/clusters");
+
+/** Options of the `reach` command. */
+interface ReachOptions {
+  readonly tasks?: boolean;
+  readonly from?: string;
+  readonly to?: Target;
+}
+
+const HELP = `
+It reads the security groups, routes and public addresses of the synthesized stack. Where the stack does not define them,
+as with the routes of an existing subnet, it assumes that everything is open. It does not check which programs listen on
+the machines.
+
+If the stack's cluster has protected tasks, it then lists the rules that a deploy sends for them, from all stacks of the project:
+  task web > task db: tcp 5432                a link
+  network blog/back <> task blog-db: all      the tasks of a network reach each other on all ports
+  task web > machines: tcp 80, 443            clusterAccess
+  task cache: not protected                   or "only reports"; others need no link to it, except to hostPorts and the monitoring
+Routers, health checks, connect and run reach every task, and every task reaches DNS.
+
+With --tasks, --from or --to, it shows only tasks, writes no file, and needs no folder. --from and --to together answer
+whether a connection is allowed, why, and what to add. Without a port, you get an answer for each port of the task.
+
+The output is sorted, so that you can compare it with that of a later synth.
+
+Exit codes:
+  0  the list was printed, or the connection passes on at least one port
+  1  a rule allows traffic that the security group at the other end blocks, the connection is dropped, or the stack could
+     not be read
+
+Examples:
+  $ npx ${COMMAND} reach cdktf.out/stacks/mesos | diff expected.txt -
+  $ npx ${COMMAND} reach --from web --to db
+  $ npx ${COMMAND} reach --from web --to machines:443
+  $ npx ${COMMAND} reach --to db`;
+
+export const command: Command = new Command("reach")
+  .description("List who can reach whom in a stack, and draw it in reachability.md in the stack's folder.")
+  .argument(
+    "[folder]",
+    "folder of the stack, with its cdk.tf.json (default: that of the only stack, or of mesos)",
+  )
+  .option("--tasks", "list only what is allowed between tasks")
+  .option("--from <task>", "only connections that this task or job opens")
+  .option(
+    "--to <task>",
+    "only connections to this task; with --from also like db:5432, dns:53/udp or machines:443",
+    target,
+  )
+  .addOption(skipSynthOption())
+  .addHelpText("after", HELP)
+  .action((folder: string | undefined, { skipSynth, ...options }: ReachOptions & SynthOptions) => {
+    synthesizeFor(folder, { skipSynth });
+    if (Object.keys(options).length === 0) reach(folder ?? defaultFolder());
+    else reachTasks(folder, options);
+  });
+
+function target(text: string): Target {
+  const [, name, digits, protocol] = /^([^:/]+)(?::(\d+)(?:\/(tcp|udp))?)?$/.exec(text) ?? [];
+  const port = digits === undefined ? undefined : Number(digits);
+  if (name === undefined || port === 0 || (port ?? 1) > 65_535)
+    throw new InvalidArgumentError("It must be like db, db:5432 or dns:53/udp, with a port from 1 to 65535.");
+  return { name, port, protocol: protocol === "udp" ? "udp" : "tcp" };
+}
+
+function defaultFolder(): string {
+  const names = stackNames(".");
+  if (names.length > 1 && !names.includes("mesos"))
+    throw new Error(`name the folder of a stack: ${names.map((name) => stackFolder(".", name)).join(", ")}`);
+  return stackFolder(".", names.length === 1 ? (names[0] as string) : "mesos");
+}
+
+function reach(folder: string): void {
+  const { halfOpenRules, reachability, reachPage, reachText, taskLines } = analysis();
+  const template = readStack(folder);
+  const reaches = reachability(template);
+  const tasks = clustersIn(folder)
+    .filter(({ members }) => reading().usesPolicies(members))
+    .flatMap((cluster) => taskLines(cluster));
+  writeFileSync(join(folder, "reachability.md"), `${reachPage(reaches, tasks)}\n`);
+  printLines([...reaches.map(reachText), ...tasks]);
+  const halfOpen = halfOpenRules(template);
+  if (halfOpen.length > 0) throw new Error(halfOpen.join("\n"));
+}
+
+function reachTasks(folder: string | undefined, { from, to }: ReachOptions): void {
+  const { answersOf, clustersWith, taskLines } = analysis();
+  const all = clustersIn(folder).filter(({ members }) => members.length > 0);
+  if (all.length === 0) throw new Error(`there are no tasks in ${folder ?? "the stacks of this project"}`);
+  const clusters = clustersWith(all, [from ?? [], to?.name ?? []].flat());
+  if (from === undefined || to === undefined) {
+    if (to?.port !== undefined)
+      throw new Error("--to takes a port only with --from; add that, or leave out the port");
+    return printLines(clusters.flatMap((cluster) => taskLines(cluster, { from, to: to?.name })));
+  }
+  for (const cluster of clusters) {
+    const answers = answersOf(cluster, from, to);
+    printLines([
+      ...(clusters.length > 1 ? [`cluster ${cluster.name}:`] : []),
+      ...answers.flatMap(({ lines }) => lines),
+    ]);
+    if (answers.every(({ outcome }) => outcome === "dropped")) process.exitCode = 1;
+  }
+}
+
+/** The clusters of the stack in a folder, or of the whole project, each with the tasks of all stacks. */
+function clustersIn(folder?: string): Cluster[] {
+  const { clustersOf, readStacks, stacksBeside } = reading();
+  if (folder === undefined) return clustersOf(readStacks(outputFolder("."), []));
+  const { own, all } = stacksBeside(folder);
+  return clustersOf(all).filter(({ stacks }) => stacks.includes(own));
+}
+
+function printLines(lines: readonly string[]): void {
+  process.stdout.write(lines.map((line) => `${line}\n`).join(""));
+}

@@ -1,0 +1,49 @@
+import type { DeployOptions } from "../../deploy/deploy";
+import { shellWord } from "../../../client/terminal/shell-word";
+
+/** Options of the command `recover`. */
+export interface RecoverOptions extends DeployOptions {
+  readonly from?: string;
+  /** Ids of backups, by volume. */
+  readonly backup?: ReadonlyMap<string, string>;
+  readonly startEmpty?: readonly string[];
+  readonly fingerprint?: readonly string[];
+  readonly abandon?: readonly string[];
+  readonly allowUnset?: boolean;
+  readonly stack?: string;
+  readonly cluster?: string;
+  readonly key?: string;
+}
+
+/** The flags that a second run needs to restore the same data. The address of a repository may contain a password. */
+export function repeatedFlags(options: RecoverOptions): string[] {
+  const { stack, cluster, from, backup, startEmpty = [], allowUnset } = options;
+  const flag = (name: string, value?: string) => (value === undefined ? [] : `--${name} ${shellWord(value)}`);
+  return [
+    flag("stack", stack),
+    flag("cluster", cluster),
+    /\/\/.*:.*@/.test(from ?? "") ? "--from …" : flag("from", from),
+    ...[...(backup ?? [])].map((pair) => flag("backup", pair.join("="))),
+    ...startEmpty.map((name) => flag("start-empty", name)),
+    allowUnset ? "--allow-unset" : [],
+  ].flat();
+}
+
+/** @throws Error if an option names an unknown volume, or two contradict each other */
+export function checkVolumeNames(
+  { backup, startEmpty = [] }: RecoverOptions,
+  known: readonly string[],
+): void {
+  for (const [flag, names] of Object.entries({
+    backup: [...(backup?.keys() ?? [])],
+    "start-empty": startEmpty,
+  })) {
+    const wrong = names.find((name) => !known.includes(name));
+    if (wrong !== undefined)
+      throw new Error(
+        `--${flag} must name a volume, got ${JSON.stringify(wrong)}; the program has ${known.join(", ") || "none"}`,
+      );
+  }
+  const both = startEmpty.find((name) => backup?.has(name));
+  if (both !== undefined) throw new Error(`${both} is named by both --backup and --start-empty; remove one`);
+}

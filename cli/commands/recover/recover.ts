@@ -1,0 +1,178 @@
+/** The steps of a recovery. Each run finds out again what is lost, so it continues an interrupted one. */
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
+import { nodeNames } from "../../../client/cluster/nodes";
+import { applyPlan, confirm, showPlan } from "../../deploy/apply";
+import { deployStacks } from "../../deploy/deploy";
+import { commandLine } from "../../deploy/failure";
+import { inSession, type Session } from "../../deploy/session";
+import type { Change } from "../../deploy/summary/changes";
+import { checkOldRecovery, oldFormatMarks, type OldRecovery } from "../../migration/old-commands-recover";
+import { resourcesOf } from "../../../client/stacks/template";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { print, progress, warn } from "../../../client/terminal/print";
+import { printable } from "../../../client/terminal/printable";
+import { existingResources, type Plan, type StateResource } from "../../../client/terraform/plan";
+import type { StackRunner } from "../../../client/terraform/stack-runner";
+import { acceptChangedKeys } from "../accept-host-key/accept-host-key";
+import { chooseHostCluster, declaredCluster, readTemplates } from "./declared";
+import { askOldHost, blockVolumes, endRecovery, surveyVolumes } from "./hosts";
+import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
+import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
+import { exceedsRecovery, lostResources, setUpTargets, withBlocks } from "./resources";
+import { forgetLostSecret } from "./secret";
+import { describeSource, restoreVolumes, type Source, sourceOf, startRestored, withBackup } from "./sources";
+import { refuseUnsetVariables } from "./variables";
+
+/** @throws Error if the recovery is refused, or a step fails */
+export async function recover(given: RecoverOptions): Promise<void> {
+  const project = process.cwd();
+  const options = { ...given, flags: repeatedFlags(given) };
+  const chosen = chooseHostCluster(readTemplates(project), options);
+  const cluster = await declaredCluster(project, chosen, options);
+  checkVolumeNames(options, cluster.volumes?.map(({ name }) => name) ?? []);
+  progress("checking the hosts");
+  // before the session, which asks the masters for the state
+  await acceptChangedKeys(cluster, options.fingerprint ?? []);
+  const afterStop = `stopped; to continue, run ${commandLine([], options)} again`;
+  await inSession([], { ...options, stacks: [chosen.home, ...chosen.users] }, afterStop, (session) => {
+    const runners = session.chosen.map(session.runnerOf);
+    const home = runners.find(({ name }) => name === chosen.home) as StackRunner;
+    return new Recovery(session, cluster, [home, ...runners.filter((one) => one !== home)], options).run();
+  });
+}
+
+class Recovery {
+  private readonly states = new Map<StackRunner, StateResource[]>();
+
+  /** @param runners the cluster's stack, and then the others that have tasks on it */
+  constructor(
+    private readonly session: Session,
+    private readonly cluster: DeployedCluster,
+    private readonly runners: readonly [StackRunner, ...StackRunner[]],
+    private readonly options: RecoverOptions,
+  ) {}
+
+  public async run(): Promise<void> {
+    const { session, cluster, runners, options } = this;
+    const answers = await askHostKinds(cluster, [...nodeNames(cluster).keys()]);
+    requireUsable(answers);
+    for (const runner of runners)
+      this.states.set(runner, existingResources({ prior_state: await runner.state<Plan["prior_state"]>() }));
+    const { contents, hasBegun } = surveyVolumes(cluster);
+    const own = this.stateOf(runners[0]).filter((one) => one.cluster === cluster.name);
+    const losses = lossesOf(cluster, own, answers, contents);
+    const { blank, lost, adopted } = losses;
+    for (const name of [...(options.backup?.keys() ?? []), ...(options.startEmpty ?? [])])
+      if (!lost.some((one) => one.name === name)) warn(`${name} is not lost, so it stays as it is`);
+    const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
+    const kept = (cluster.volumes ?? []).filter((one) => !lost.includes(one) && !blank.includes(one.host));
+    if (hasBegun) await startRestored(cluster, kept, launchers);
+    if (blank.length + lost.length + adopted.length > 0) {
+      if (!options.allowUnset)
+        for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
+      const living = answers.flatMap(({ host, kind }) => (kind === "node" ? host : []));
+      const marks = new Map<StackRunner, string[]>();
+      for (const runner of runners)
+        marks.set(runner, await oldFormatMarks(runner, cluster.name ?? "", living));
+      const sources = await this.ask(losses, await checkOldRecovery(runners, cluster.name ?? ""));
+      // first, because a deploy would create empty volumes once the state lacks them
+      blockVolumes(cluster, losses);
+      await this.forget(losses, marks);
+      if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
+      if (lost.length > 0) await this.restore(sources, launchers);
+    } else if (hasBegun && !this.isDeployed) {
+      print("An earlier recovery has restored all volumes, but has not deployed everything.");
+      await confirm("Continue it?", options, session.stop.signal);
+    } else {
+      print(`nothing to recover: the hosts of ${cluster.name} are set up, and no volume is lost`);
+      return print(
+        `To check the services, run npx ${COMMAND} status. To return to a backup, use npx ${COMMAND} restore.`,
+      );
+    }
+    await deployStacks(session, runners, { ...options, needsQuestion: exceedsRecovery });
+    endRecovery(cluster);
+    print(`the cluster ${cluster.name} is recovered`);
+  }
+
+  private stateOf(runner: StackRunner): Change[] {
+    return withBlocks(this.states.get(runner) ?? [], runner.template);
+  }
+
+  /** Whether all scripts of the stacks have run. A plain deploy may have completed a recovery. */
+  private get isDeployed(): boolean {
+    return [...this.states].every(([{ template }, state]) =>
+      resourcesOf(template, "null_resource").every(({ address }) =>
+        state.some((one) => one.address === address && !one.tainted),
+      ),
+    );
+  }
+
+  /** Shows what will happen, and throws unless the user agrees. */
+  private async ask({ blank, left, lost, adopted }: Losses, earlier: OldRecovery): Promise<Source[]> {
+    const { cluster, options } = this;
+    const lines = blank.map(
+      (host) =>
+        `Host      ${host} is new or reinstalled, and will be set up as ${nodeNames(cluster).get(host)}`,
+    );
+    for (const old of left)
+      lines.push(`Old host  ${old.address} ${farewell(await askOldHost(cluster, old), options.abandon)}`);
+    if (this.stateOf(this.runners[0]).length === 0)
+      lines.push(
+        "Old host  unknown without a state. If one still runs, it has newer data than your backups, and must be shut down",
+      );
+    const sources: Source[] = [];
+    for (const volume of cluster.volumes ?? []) {
+      const { name, agent } = volume;
+      if (!lost.includes(volume)) {
+        lines.push(
+          `Volume    ${name} ${adopted.includes(volume) ? `keeps the data that is on ${agent}` : "stays as it is"}`,
+        );
+        continue;
+      }
+      const source = await sourceOf(cluster, volume, this.runners, options, earlier.whyNoBackup(volume));
+      sources.push(source);
+      lines.push(`Volume    ${name} has no data on ${agent}, and ${describeSource(source, options)}`);
+    }
+    lines.push(
+      ...earlier.lines,
+      `Deploy    ${this.runners.map(({ name }) => name).join(", ")}, with any other edits of your program`,
+    );
+    ["", `Recovery of ${cluster.name}:`, ...lines.map((line) => `  ${printable(line)}`)].forEach(print);
+    const question =
+      left.length > 0 ? `Give up ${left.map(({ address }) => address).join(", ")}, and recover?` : "Recover?";
+    await confirm(question, options, this.session.stop.signal);
+    this.session.stop.signal.throwIfAborted();
+    return sources;
+  }
+
+  /** The cluster's own state comes last, because the next run finds the old hosts there. */
+  private async forget(losses: Losses, marks: ReadonlyMap<StackRunner, string[]>): Promise<void> {
+    for (const runner of [...this.runners].reverse()) {
+      const state = this.stateOf(runner);
+      const lost = [...lostResources(runner, state, this.cluster, losses), ...(marks.get(runner) ?? [])];
+      const addresses = state.map(({ address }) => address).filter((address) => lost.includes(address));
+      if (addresses.length === 0) continue;
+      progress(`${runner.name}: removing what is lost from the state`);
+      await runner.read("state", "rm", ...addresses);
+    }
+  }
+
+  private async restore(sources: readonly Source[], launchers: readonly string[]): Promise<void> {
+    const { session, cluster, options } = this;
+    const [[home], { signal }] = [this.runners, session.stop];
+    progress(`${home.name}: setting up the hosts, without the services`);
+    const planned = await home.plan(false, signal, [
+      ...setUpTargets(home.template, cluster),
+      ...sources.flatMap(({ jobs }) => jobs),
+    ]);
+    const asks = exceedsRecovery(planned);
+    if (asks || options.verbose) await showPlan(planned, options);
+    if (asks) await confirm(`Deploy this part of ${home.name}?`, options, signal);
+    if (planned.plan !== undefined) await applyPlan(session, home, planned, options);
+    const found: Source[] = [];
+    for (const source of sources)
+      found.push(source.jobs.length > 0 ? await withBackup(cluster, source, options) : source);
+    await restoreVolumes(cluster, found, launchers, signal);
+  }
+}

@@ -1,0 +1,206 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Command } from "commander";
+import { owningMachines, synthesizedProject } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
+import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
+import { passSavedRecords } from "../../deploy/machines/hand-over";
+import { MachineStack } from "../../deploy/machines/machine-stack";
+import type { EditOptions } from "../../deploy/machines/other-edits";
+import { holdReboots } from "../../../client/cluster/machines/night-reboots";
+import { isMaster, nextMachines, type OutdatedMachine } from "../../../client/cluster/machines/outdated";
+import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-machines";
+import { refreshAdvice } from "../../../client/cluster/machines/scaling-groups";
+import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../../client/cluster/replicas";
+import type { SynthOptions } from "../../../client/stacks/current-stacks";
+import { StackRunner } from "../../../client/terraform/stack-runner";
+import { finishCarrying } from "../../../client/cluster/volumes/carry-folders";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { parser } from "../../command-line/parsers";
+import { readStack, stackFolder } from "../../../client/stacks/stack-files";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { plural } from "../../../client/terminal/plural";
+import { print } from "../../../client/terminal/print";
+import { awaitBalancer } from "./await-balancer";
+import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
+import { outageOf, reboot, waitingMachines, type WaitingMachine } from "./reboots";
+import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
+import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
+
+/** Options of the `renew` command. */
+interface RenewOptions extends EditOptions {
+  /** Only list which machines would be replaced or rebooted. */
+  readonly dryRun?: boolean;
+  /** Replace the only master of a cluster, too. */
+  readonly accept?: boolean;
+  /** Part of the day in which machines may be replaced or rebooted. */
+  readonly between?: TimeWindow;
+}
+
+/** How long the services may take to be healthy again after each machine, in seconds. */
+const HEALTHY_SEC = 900;
+const POLL_MS = 3_000;
+
+export const command: Command = new Command("renew")
+  .description(
+    "Replace machines that differ from what the stack declares (type, image, subnet, spot, boot scripts), and reboot those " +
+      "that need it for updates: one by one, each once all services are healthy. Hosts of your own change in place.",
+  )
+  .option("--dry-run", "only list them")
+  .option(
+    "--accept",
+    "replace the only master too: services stop, and databases without volumes lose their data",
+  )
+  .option(
+    "--between <times>",
+    "only in this part of the day, in local time, like 02:00-05:00",
+    parser("two times, like 02:00-05:00", readTimeWindow),
+  )
+  .addOption(withEditsOption())
+  .addOption(skipSynthOption())
+  .addHelpText("after", CLUSTER_HELP)
+  .action((options: RenewOptions & SynthOptions) =>
+    renew(owningMachines(synthesizedProject(options)), options),
+  );
+
+/**
+ * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots
+ * those that need it for updates, one after another. After each one it waits until the cluster is ready and all services are healthy.
+ * After an interruption, the next call goes on with those that are left.
+ *
+ * @throws Error if Terraform fails, a machine or a service is not healthy in time, or the time window has closed
+ */
+async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
+  const deployed = await project.cluster();
+  if (options.dryRun !== true) {
+    await holdReboots(deployed, print);
+    await finishCarrying(deployed);
+    await passSavedRecords(deployed);
+  }
+  const stack = await MachineStack.plan(StackRunner.open(project.folder, project.stack), deployed, options);
+  const todo = toReplace(stack, options.accept === true);
+  const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
+  for (const { name, reason } of found) print(`${name}: ${reason}`);
+  const hosts = found.filter(({ canChange }) => canChange);
+  const waiting = await waitingMachines(deployed);
+  for (const one of waiting) print(`${one.name}: needs a reboot for updates${outageOf(deployed, one)}`);
+  for (const line of stack.groups.flatMap(refreshAdvice)) print(line);
+  if (todo.length + found.length + waiting.length + stack.groups.length === 0) print("nothing to do");
+  if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
+  const replicas = await untilHealthy(project);
+  await replaceAll(project, stack, todo, options);
+  await changeAll(project, hosts, options);
+  // ask again, because replaced machines need no reboot
+  await rebootAll(project, await waitingMachines(await project.cluster()), options);
+  if (sendsAlerts(replicas)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
+  print("done; all services are healthy");
+  if (stack.hasFormerSubnets)
+    print("the stack has subnets that are empty now; to remove them, run npx cdktf-mesos deploy");
+}
+
+/** Lists the machines to replace. The only master of a cluster is kept, unless that is accepted. */
+function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): OutdatedMachine[] {
+  const isKept = ({ address }: OutdatedMachine) => !accept && onlyMasters.includes(address);
+  for (const machine of outdated) {
+    print(
+      isKept(machine)
+        ? `${machine.name} is out of date too, but stays: without the only master all services stop, and databases ` +
+            "without volumes lose their data. To replace it, add --accept"
+        : `${machine.name}: ${machine.differences.join("; ")}`,
+    );
+  }
+  return outdated.filter((machine) => !isKept(machine));
+}
+
+async function replaceAll(
+  project: DeployedProject,
+  stack: MachineStack,
+  outdated: readonly OutdatedMachine[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (let left = outdated; left.length > 0;) {
+    requireTime(between, left);
+    const next = nextMachines(left);
+    left = left.filter((machine) => !next.includes(machine));
+    print(`replacing ${next.map(({ name }) => name).join(" and ")}; ${leftAfter(left.length)}`);
+    await replaceMachines(project, stack, next);
+    if (!next.every(isMaster) || mastersRunTasks(await project.cluster()))
+      await awaitBalancer(project.folder, print);
+    await untilHealthy(project);
+  }
+}
+
+async function changeAll(
+  project: DeployedProject,
+  hosts: readonly OutdatedHost[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (const [index, host] of hosts.entries()) {
+    requireTime(between, hosts.slice(index));
+    print(`changing ${host.name} in place; ${leftAfter(hosts.length - index - 1)}`);
+    await renewHost(StackRunner.open(project.folder, project.stack), host);
+    await untilHealthy(project);
+  }
+}
+
+async function rebootAll(
+  project: DeployedProject,
+  waiting: readonly WaitingMachine[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (const [index, machine] of waiting.entries()) {
+    requireTime(between, waiting.slice(index));
+    print(`rebooting ${machine.name}; ${leftAfter(waiting.length - index - 1)}`);
+    const cluster = await project.cluster();
+    await reboot(cluster, machine);
+    if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, print);
+    await untilHealthy(project);
+  }
+}
+
+function leftAfter(machines: number): string {
+  return machines === 0 ? "it is the last one" : `then ${plural(machines, "is", "are")} left`;
+}
+
+/** @throws Error if the window is closed */
+function requireTime(window: TimeWindow | undefined, left: readonly { readonly name: string }[]): void {
+  if (window === undefined || isWithin(window, new Date())) return;
+  const names = left.map(({ name }) => name).join(", ");
+  throw new Error(`it is not between ${window.text}, so ${names} must wait; run renew again then`);
+}
+
+/**
+ * Waits until all replicas are healthy. It runs before and after each machine, so it also holds back nightly reboots and alerts.
+ *
+ * @returns the replicas
+ */
+async function untilHealthy({ cluster }: DeployedProject): Promise<readonly ReplicaStatus[]> {
+  const deployed = await cluster();
+  await holdReboots(deployed, print);
+  const deadline = Date.now() + HEALTHY_SEC * 1000;
+  for (;;) {
+    const { replicas, unhealthy } = await checkReplicas(deployed);
+    if (unhealthy.length === 0) {
+      if (sendsAlerts(replicas)) silenceRenewal(deployed, MACHINE_SEC);
+      return replicas;
+    }
+    if (Date.now() > deadline) {
+      throw new Error(
+        `all services must be healthy within ${HEALTHY_SEC} s before the next machine goes, got ` +
+          `${unhealthy.join(", ")}; see ${COMMAND} status, and run renew again`,
+      );
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+/** All replicas, and the names of those that are not healthy, or the error if no master answers. That is normal while masters change. */
+async function checkReplicas(
+  cluster: DeployedCluster,
+): Promise<{ replicas: ReplicaStatus[]; unhealthy: string[] }> {
+  try {
+    const replicas = await askReplicas(cluster);
+    return { replicas, unhealthy: replicas.filter((replica) => !isHealthy(replica)).map(replicaName) };
+  } catch (error) {
+    return { replicas: [], unhealthy: [(error as Error).message] };
+  }
+}

@@ -1,0 +1,112 @@
+import { Command } from "commander";
+import { cluster } from "../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { askImages, chooseVersion } from "../../client/cluster/image-versions";
+import { mastersOf } from "../../client/cluster/launcher";
+import { askPins } from "../../client/cluster/pins";
+import { replicasOf, isStopped } from "../../client/cluster/replicas";
+import { becomesHealthy } from "../../client/cluster/service-control";
+import { membersOf } from "../../client/cluster/service-names";
+import { applicationImages, chooseImages } from "../../client/cluster/tag-versions";
+import { clusterHelp } from "../command-line/help";
+import { declarationsOn } from "../deploy/summary/masters";
+import { COMMAND } from "../../client/terminal/command-name";
+import { print, progress, warn } from "../../client/terminal/print";
+
+const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version; or a master was not reached")}
+
+Examples:
+  $ npx ${COMMAND} rollback
+  $ npx ${COMMAND} rollback postgres:17
+  $ npx ${COMMAND} rollback web --to 7af955`;
+
+export const command: Command = new Command("rollback")
+  .description(
+    "Return to an earlier version of an image from a folder, or to the digest that a tag had before deploy --pull. " +
+      "Services are updated replica by replica. Their settings and their data stay as they are.",
+  )
+  .argument(
+    "[image-or-service]",
+    "an image, or a service, a job or an application that uses it (default: the only image with versions)",
+  )
+  .option(
+    "--to <version>",
+    "as 'images' lists it, or its beginning (default: the one before the one that runs)",
+  )
+  .addHelpText("after", HELP)
+  .action(async (name: string | undefined, options: { to?: string }) =>
+    rollback(await cluster(), name, options),
+  );
+
+/**
+ * Switches all services and jobs that use an image to another version of it, one after another. A service that does not become healthy
+ * returns to its last version, and the exit code is 1.
+ */
+async function rollback(
+  cluster: DeployedCluster,
+  name: string | undefined,
+  { to }: { to?: string },
+): Promise<void> {
+  const [folders, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
+  const isImage =
+    name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
+  const members = isImage ? [] : await deployedMembers(cluster, name);
+  const images =
+    name !== undefined && members.length > 0
+      ? applicationImages(folders, pins, name, members)
+      : chooseImages(folders, pins, name);
+  const steps = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
+  steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
+  if (steps.some(({ user }) => user.isJob))
+    progress("note: a job uses this image too; if it has migrated your data, that is not undone");
+  for (const { user, image, tag } of steps) {
+    if (tag === "unknown")
+      warn(
+        `the earlier digest of ${image} is not known, so ${user.name} gets the image that its agent has for that tag`,
+      );
+    await setImage(cluster, user.name, image);
+    if (user.isJob || (await replicasOf(cluster, user.name)).every(isStopped)) {
+      print(`${user.name} has version ${tag} when it next runs`);
+    } else if (await becomesHealthy(cluster, user.name)) {
+      print(`${user.name} runs version ${tag}`);
+    } else {
+      await setImage(cluster, user.name, user.image);
+      warn(`${user.name} did not become healthy with ${tag}, and returns to its last version`);
+      return;
+    }
+  }
+  if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
+  else if (steps[0]?.image !== images[0]?.versions[0]?.image)
+    print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
+}
+
+/** The services and jobs of an application; none if the name means something else. */
+async function deployedMembers(cluster: DeployedCluster, typed: string): Promise<string[]> {
+  const declared = [...((await declarationsOn(cluster))?.values() ?? [])];
+  const known = declared.map(({ name, spec }) => ({
+    service: name,
+    application: spec?.application,
+  }));
+  return membersOf(typed, known).map(({ service }) => service);
+}
+
+async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {
+  const generation = await nextGeneration(cluster, name);
+  const { missed } = await mastersOf(cluster).all("set-image", {
+    name,
+    image,
+    generation: Number(generation),
+  });
+  if (missed.length === 0) return;
+  warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
+  process.exitCode = 1;
+}
+
+/** The largest generation that a master proposes. This computer's clock may be wrong. */
+async function nextGeneration(cluster: DeployedCluster, name: string): Promise<string> {
+  const proposed = (await mastersOf(cluster).each("next-generation", { name })).flatMap(
+    ({ result }) => result ?? [],
+  );
+  if (proposed.length === 0) throw new Error(`no master answers; see: npx ${COMMAND} status`);
+  return `${Math.max(...proposed)}`;
+}

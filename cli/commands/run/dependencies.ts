@@ -1,0 +1,119 @@
+/** `run --deps`: starts the services that one depends on, and runs the jobs. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import {
+  declaredReplicas,
+  hasCompleted,
+  isHealthy,
+  isStopped,
+  replicasOf,
+  type ReplicaStatus,
+} from "../../../client/cluster/replicas";
+import { jobNames } from "../../../client/cluster/jobs";
+import { becomesHealthy, resume } from "../../../client/cluster/service-control";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { progress, warn } from "../../../client/terminal/print";
+import type { Declared } from "../../deploy/declared-services";
+import { runJob } from "./run-job";
+
+type Step = Declared["needs"][number];
+
+/** How long a service may take to start, including the pull of its image, in seconds. */
+const START_SEC = 900;
+
+/** All that a service depends on, directly or not, each after its own dependencies. One may be started first, and awaited later. */
+export function dependencySteps(
+  service: string,
+  declared: readonly Pick<Declared, "service" | "needs">[],
+): Step[] {
+  const [steps, seen] = [new Map<string, Step>(), new Set<string>()];
+  const visit = (name: string): void => {
+    if (seen.has(name)) return;
+    seen.add(name);
+    const needs = declared.find((one) => one.service === name)?.needs ?? [];
+    for (const need of needs) {
+      visit(need.service);
+      steps.set(need.service, { ...need, isAwaited: false });
+    }
+    // All start first, because one may need another to become healthy.
+    for (const need of needs) if (need.isAwaited) steps.set(`await ${need.service}`, need);
+  };
+  visit(service);
+  return [...steps.values()];
+}
+
+/** Names the dependencies that are stopped, which Docker Compose would start. */
+export function mentionStopped(steps: readonly Step[], replicas: readonly ReplicaStatus[]): void {
+  const names = neededAmong(steps, replicas.filter(isStopped));
+  if (names.length > 0)
+    warn(`these dependencies are stopped: ${names.join(", ")}; to start them, add --deps`);
+}
+
+/** Names the dependencies that have completed, such as a database after SIGTERM. Not even `--deps` repeats them. */
+export function mentionCompleted(steps: readonly Step[], replicas: readonly ReplicaStatus[]): void {
+  for (const name of neededAmong(steps, replicas.filter(hasCompleted)))
+    warn(`the dependency ${name} has exited with 0; if it must run: npx ${COMMAND} restart ${name}`);
+}
+
+function neededAmong(steps: readonly Step[], replicas: readonly ReplicaStatus[]): string[] {
+  const names = new Set(replicas.map(({ service }) => service));
+  return [...names].filter((name) => steps.some(({ service }) => service === name));
+}
+
+/**
+ * Leaves services alone that run, and jobs whose deployed version has succeeded. It prints only to standard error.
+ *
+ * @throws Error if one is not deployed, or fails
+ */
+export async function startDependencies(cluster: DeployedCluster, steps: readonly Step[]): Promise<void> {
+  const [all, jobs] = [await declaredReplicas(cluster), await jobNames(cluster)];
+  const own = (name: string) => all.filter(({ service }) => service === name);
+  const missing = steps.find(({ service }) => !jobs.includes(service) && own(service).length === 0);
+  if (missing !== undefined) throw notDeployed(missing.service);
+  for (const step of steps) {
+    const { service, isAwaited } = step;
+    const isReady = jobs.includes(service)
+      ? isAwaited || (await runJob(cluster, service, { isDependency: true })) === 0
+      : await takeStep(cluster, step, own(service));
+    if (!isReady)
+      throw new Error(
+        `the dependency ${service} has failed, so the command did not run; see: npx ${COMMAND} logs ${service}`,
+      );
+  }
+}
+
+/** The error for a service or a job that only the program has. */
+export function notDeployed(name: string): Error {
+  return new Error(
+    `${name} is not deployed yet; to install it without starting it, run: npx ${COMMAND} deploy --no-start`,
+  );
+}
+
+async function takeStep(
+  cluster: DeployedCluster,
+  { service, isAwaited }: Step,
+  before: readonly ReplicaStatus[],
+): Promise<boolean> {
+  const wasStopped = before.some(isStopped);
+  if (isAwaited) return (!wasStopped && before.every(isHealthy)) || becomesHealthy(cluster, service);
+  if (!wasStopped) return true;
+  progress(`${service}: starting`);
+  await resume(cluster, service);
+  const deadline = Date.now() + START_SEC * 1000;
+  for (;;) {
+    const replicas = await replicasOf(cluster, service);
+    if (replicas.every((one) => hasStarted(one, before))) return true;
+    if (Date.now() >= deadline || replicas.some(({ unit }) => unit === "failed")) return false;
+    await sleep(1000);
+  }
+}
+
+/** As in Docker, one that exits at once has started too. */
+function hasStarted(replica: ReplicaStatus, before: readonly ReplicaStatus[]): boolean {
+  const { restarts = 0 } = before.find(({ task }) => task === replica.task) ?? {};
+  return (
+    hasCompleted(replica) ||
+    replica.restarts > restarts + 1 ||
+    replica.mesos.some(({ state }) => state === "TASK_RUNNING")
+  );
+}

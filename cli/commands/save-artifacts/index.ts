@@ -1,0 +1,81 @@
+import { join } from "node:path";
+import { Command } from "commander";
+import { folderPath, WEAVE_FILE } from "../../../lib/contracts/artifact-folder";
+import { cluster } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { shownNames } from "../../../client/cluster/nodes";
+import { onEach } from "../../../client/cluster/ssh/run";
+import { Interrupted, outputOf, startScript } from "../../../client/cluster/ssh/stream";
+import { clusterHelp } from "../../command-line/help";
+import { print, warn } from "../../../client/terminal/print";
+import { type Store, writeFolder } from "./write-folder";
+
+const SCRIPT = join(__dirname, "bin/pack-artifact");
+
+/** A file to save, and the machines that have it. */
+interface Wanted {
+  readonly program: "Mesos" | "Weave";
+  readonly name: string;
+  readonly hosts: readonly string[];
+}
+
+export const command: Command = new Command("save-artifacts")
+  .description(
+    "Copy the Mesos package and Weave's image from your machines into a folder, with their checksums. " +
+      "Set artifactFolder to that folder, and new machines get both from it instead of downloading them.",
+  )
+  .argument("[folder]", "where to save them", "artifacts")
+  .addHelpText(
+    "after",
+    clusterHelp(
+      "both are saved",
+      "both are saved, but a machine did not answer, and may have another system",
+    ),
+  )
+  .action(async (folder: string) => save(await cluster(), folder));
+
+async function save(cluster: DeployedCluster, folder: string): Promise<void> {
+  const systems = await hostsBySystem(cluster);
+  await writeFolder(folderPath(folder), async (store) => {
+    for (const [system, hosts] of systems)
+      await copy(cluster, { program: "Mesos", name: `mesos-${system}.deb`, hosts }, store);
+    await copy(cluster, { program: "Weave", name: WEAVE_FILE, hosts: [...systems.values()].flat() }, store);
+  });
+  print(`Saved to ${folder}. Keep that folder with your backups.`);
+  print(
+    `To set up new machines from it, give your cluster this property:\n\n  artifactFolder: ${JSON.stringify(folder)}`,
+  );
+}
+
+/** The machines that answer, by systems like `debian-13`. Each system may have another build of Mesos. */
+async function hostsBySystem(cluster: DeployedCluster): Promise<Map<string, string[]>> {
+  const names = shownNames(cluster);
+  const answers = await onEach(cluster, [...names.keys()], '. /etc/os-release && echo "$ID-$VERSION_ID"');
+  const systems = new Map<string, string[]>();
+  for (const { host, stdout, stderr } of answers) {
+    const system = stdout.trim();
+    if (/^[a-z]+-[\d.]+$/.test(system)) {
+      systems.set(system, [...(systems.get(system) ?? []), host]);
+    } else {
+      warn(`skipping ${names.get(host)}: ${stderr || `unknown system ${JSON.stringify(system)}`}`);
+      process.exitCode = 1;
+    }
+  }
+  if (systems.size === 0) throw new Error("no machine answered, so nothing was saved");
+  return systems;
+}
+
+/** Copies a file from the first machine that can send it. */
+async function copy(cluster: DeployedCluster, { program, name, hosts }: Wanted, store: Store): Promise<void> {
+  for (const host of hosts) {
+    print(`Copying ${program} from ${shownNames(cluster).get(host)}`);
+    try {
+      const bytes = await store(name, outputOf(startScript(cluster, host, SCRIPT, program.toLowerCase())));
+      return print(`  ${name}: ${(bytes / 2 ** 20).toFixed(1)} MiB`);
+    } catch (error) {
+      if (error instanceof Interrupted) throw error;
+      warn((error as Error).message);
+    }
+  }
+  throw new Error(`could not copy ${name} from any machine; the folder is unchanged`);
+}

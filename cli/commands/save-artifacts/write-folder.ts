@@ -1,0 +1,88 @@
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import {
+  CHECKSUMS,
+  checksumsText,
+  damageOf,
+  listedFiles,
+  type SavedFile,
+  storedName,
+} from "../../../lib/contracts/artifact-folder";
+import { warn } from "../../../client/terminal/print";
+
+/** Stores a file under its name on machines, and returns its size in bytes. */
+export type Store = (name: string, data: AsyncIterable<Buffer>) => Promise<number>;
+
+/** Prefix of the subfolder in which files arrive. */
+const STAGING = ".save-artifacts-";
+
+/**
+ * Adds files to a folder, in place of those with the same names. The list changes last and in one step, so the folder is intact
+ * whenever this stops. Files that it does not list are never touched.
+ *
+ * @throws Error if `fill` fails, or the folder has a list of other files
+ */
+export async function writeFolder(folder: string, fill: (store: Store) => Promise<void>): Promise<void> {
+  const earlier = earlierFiles(folder);
+  const staging = createStaging(folder);
+  try {
+    const fresh: SavedFile[] = [];
+    await fill(async (name, data) => {
+      fresh.push({ name, sha256: await writeDurably(join(staging, name), data) });
+      return fs.statSync(join(staging, name)).size;
+    });
+    const others = earlier.filter(({ name }) => fresh.every((file) => file.name !== name));
+    const all = [...fresh, ...others.filter((file) => isIntact(folder, file))];
+    await writeDurably(join(staging, CHECKSUMS), [Buffer.from(checksumsText(all))]);
+    for (const file of fresh) fs.renameSync(join(staging, file.name), join(folder, storedName(file)));
+    fs.renameSync(join(staging, CHECKSUMS), join(folder, CHECKSUMS));
+    const unused = earlier.map(storedName).filter((name) => !all.map(storedName).includes(name));
+    for (const name of unused) fs.rmSync(join(folder, name), { force: true });
+  } finally {
+    fs.rmSync(staging, { recursive: true, force: true });
+  }
+}
+
+function earlierFiles(folder: string): SavedFile[] {
+  if (fs.statSync(folder, { throwIfNoEntry: false })?.isFile())
+    throw new Error(`cannot save to ${folder}, which is a file; name a folder`);
+  try {
+    return fs.existsSync(join(folder, CHECKSUMS)) ? listedFiles(folder) : [];
+  } catch (cause) {
+    throw new Error(
+      `cannot save to ${folder}: ${(cause as Error).message}; name another folder, or delete that file`,
+      { cause },
+    );
+  }
+}
+
+/** Also removes the one that a killed save has left. */
+function createStaging(folder: string): string {
+  fs.mkdirSync(folder, { recursive: true });
+  for (const name of fs.readdirSync(folder))
+    if (name.startsWith(STAGING)) fs.rmSync(join(folder, name), { recursive: true });
+  return fs.mkdtempSync(join(folder, STAGING));
+}
+
+function isIntact(folder: string, file: SavedFile): boolean {
+  const damage = damageOf(folder, file);
+  if (damage !== undefined) warn(`${damage}, and no machine has that system, so it is dropped`);
+  return damage === undefined;
+}
+
+/** Writes a file through to the disk, and returns its checksum. */
+async function writeDurably(path: string, data: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<string> {
+  const hash = createHash("sha256");
+  const file = await fs.promises.open(path, "w");
+  try {
+    for await (const chunk of data) {
+      hash.update(chunk);
+      await file.appendFile(chunk);
+    }
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  return hash.digest("hex");
+}

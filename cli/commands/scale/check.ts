@@ -1,0 +1,18 @@
+import type { ReplicaNumbers, ScaleCheck } from "../../../lib/contracts/requests/by-hand";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { mastersOf } from "../../../client/cluster/launcher";
+
+/** Volumes, host ports or the room on the agents forbid a number of replicas. */
+export class CannotScale extends Error {}
+
+/**
+ * Asks all masters whether services can be scaled. It changes nothing.
+ *
+ * @throws CannotScale with the reasons
+ */
+export async function checkScale(cluster: DeployedCluster, numbers: ReplicaNumbers): Promise<ScaleCheck> {
+  const { results } = await mastersOf(cluster).all("check-scale", { numbers });
+  const obstacles = new Set(results.flatMap((check) => check.obstacles));
+  if (obstacles.size > 0) throw new CannotScale([...obstacles, "Nothing was changed."].join("\n"));
+  return results.reduce((latest, check) => (check.time > latest.time ? check : latest));
+}

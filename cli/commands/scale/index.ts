@@ -1,0 +1,69 @@
+import { Command, Option } from "commander";
+import type { CheckedService } from "../../../lib/contracts/requests/by-hand";
+import { cluster } from "../../../client/cluster/chosen-cluster";
+import { mastersOf } from "../../../client/cluster/launcher";
+import { declaredReplicas } from "../../../client/cluster/replicas";
+import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
+import { clusterHelp } from "../../command-line/help";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { plural } from "../../../client/terminal/plural";
+import { print, progress, warn } from "../../../client/terminal/print";
+import { checkScale } from "./check";
+import { parseRequest, withFullNames } from "./requests";
+
+const EXAMPLES = `
+Examples:
+  npx ${COMMAND} scale web=3
+  npx ${COMMAND} scale web=1 worker=0`;
+
+interface Options {
+  readonly detach?: boolean;
+  readonly dryRun?: boolean;
+}
+
+export const command: Command = new Command("scale")
+  .description(
+    "Change the number of replicas of services, and wait until they are healthy. The other replicas keep running. " +
+      "The next deploy returns to the number in your code, and its plan shows that. " +
+      "If volumes, host ports or the room on the agents forbid a number, nothing changes.",
+  )
+  .argument("<service=replicas...>", "from 0 to 1000")
+  .option("-d, --detach", "do not wait")
+  .option("--dry-run", "only check whether it is possible")
+  // Compose has it. This command never starts other services.
+  .addOption(new Option("--no-deps").hideHelp())
+  .addHelpText("after", EXAMPLES)
+  .addHelpText(
+    "after",
+    clusterHelp(
+      "all have their number of replicas",
+      "a replica did not become healthy; the masters keep trying",
+    ),
+  )
+  .action((words: string[], options: Options) => scale(words, options));
+
+async function scale(typed: readonly string[], { detach, dryRun }: Options): Promise<void> {
+  const requests = typed.map(parseRequest);
+  const deployed = await cluster();
+  const numbers = Object.fromEntries(withFullNames(requests, await declaredReplicas(deployed)));
+  const { time, services } = await checkScale(deployed, numbers);
+  const changes = services.map((one) => ({ ...one, next: numbers[one.name] ?? 0 }));
+  for (const { name, replicas, next } of changes) {
+    if (dryRun) print(`${name} can go from ${replicas} to ${plural(next, "replica")}`);
+    else if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
+  }
+  if (dryRun) return;
+  const { missed } = await mastersOf(deployed).all("scale", { numbers, time });
+  if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
+  for (const { next, ...service } of changes) {
+    const { name } = service;
+    if (!detach && !(await becomesHealthy(deployed, name))) continue;
+    print(`${name} ${detach ? "gets" : "has"} ${plural(next, "replica")}${outlook(service, next)}`);
+    if (next > service.replicas) await printDependents(deployed, name);
+  }
+}
+
+function outlook({ scalesByLoad, declared }: CheckedService, replicas: number): string {
+  if (scalesByLoad) return ", and goes on scaling by load";
+  return replicas === declared ? "" : `; the next deploy returns to ${declared}, unless you change the code`;
+}

@@ -1,0 +1,29 @@
+import { Command } from "commander";
+import { cluster } from "../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { declaredReplicas, hasCompleted, isStopped, replicasOf } from "../../client/cluster/replicas";
+import { becomesHealthy, resume } from "../../client/cluster/service-control";
+import { serviceNames } from "../../client/cluster/service-names";
+import { clusterHelp } from "../command-line/help";
+import { COMMAND } from "../../client/terminal/command-name";
+import { print } from "../../client/terminal/print";
+
+export const command: Command = new Command("start")
+  .description("Start stopped services, and wait up to 15 minutes for each to become healthy.")
+  .argument("[service...]", "or applications (default: all that are stopped)")
+  .addHelpText("after", clusterHelp("all are healthy, or have completed", "one did not become healthy"))
+  .action(async (typed: string[]) => start(await cluster(), typed));
+
+async function start(cluster: DeployedCluster, typed: readonly string[]): Promise<void> {
+  const all = await declaredReplicas(cluster);
+  const services = serviceNames(typed, typed.length > 0 ? all : all.filter(isStopped));
+  if (services.length === 0) print("no service is stopped");
+  // all at once, because one may need another to become healthy
+  for (const service of services) await resume(cluster, service);
+  for (const service of services) {
+    if (!(await becomesHealthy(cluster, service))) continue;
+    if ((await replicasOf(cluster, service)).every(hasCompleted))
+      print(`${service} has completed; to run it again: npx ${COMMAND} restart ${service}`);
+    else print(`${service} is healthy`);
+  }
+}

@@ -1,0 +1,228 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Command, Option } from "commander";
+import { cluster } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/cluster/jobs";
+import { askAny } from "../../../client/cluster/launcher";
+import { leftRemarks } from "../../../client/cluster/left-tasks";
+import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
+import { shownNames, withAgentNames } from "../../../client/cluster/nodes";
+import { askReplicas, type ReplicaStatus, isHealthy } from "../../../client/cluster/replicas";
+import { type PortState, portStates, portTable } from "../../../client/cluster/published-ports";
+import {
+  askRouters,
+  routeRemarks,
+  type RouteState,
+  routeStates,
+  routeTable,
+} from "../../../client/cluster/routes";
+import { scaleRemarks } from "../../../client/cluster/scales";
+import { storageFaults } from "../../../client/cluster/volumes/storage-faults";
+import {
+  askVolumes,
+  type SeenVolume,
+  volumeRemarks,
+  volumeTable,
+} from "../../../client/cluster/volumes/volume-states";
+import { clusterHelp } from "../../command-line/help";
+import { migrationAdvice } from "../../migration/old-commands";
+import { refuseWhileHalted } from "../../migration/old-commands-status";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { printReport, type Report, warn } from "../../../client/terminal/print";
+import { explained, launcherRemarks, machineRemarks } from "./machine-problems";
+import { protectionRemarks } from "./protection";
+import { statusLines } from "./status-table";
+import { askUsage, usageLines } from "./usage";
+import { FAULT_WORDS, SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
+
+/** Options of the `status` command. */
+interface StatusOptions {
+  readonly json?: boolean;
+  readonly watch?: boolean;
+  /** Prints only the jobs. */
+  readonly jobs?: boolean;
+  /** Prints only the CPUs and memory that each replica uses. */
+  readonly usage?: boolean;
+}
+
+/** Interval between updates with `--watch`, in milliseconds. */
+const WATCH_MS = 2_000;
+
+const WORDS = process.stdout.isTTY ? TERMINAL_WORDS : SCRIPT_WORDS;
+
+const JSON_HELP = `
+If any service is protected, a line below the tables names those that are not.
+Each refused connection gets a line with its fix, within about a minute.
+
+In a pipe or a file, the table has the words that scripts rely on: copy, well,
+sick, starts and not (STATE). Its last line is then like "2 of 3 are well",
+and it shows agents by their addresses instead of their names.
+
+--json prints an array with these fields for each replica:
+  task, service, application, image, restarts
+  unit             active, inactive (stopped) or failed (Mesos refuses it)
+  state            last state that the launcher saw
+  launcher_down    true if the launcher does not run on the master that answers
+  damaged          the damaged files that its service needs on that master
+  left_by          the stack that it has left, if no other has taken it over
+  mesos            its tasks, each with framework, state, declared, healthy,
+                   started, agent, reachable, address, and well (true if all is
+                   in order)
+  last_state, why  if it runs nowhere: how it ended, and the reason
+  lacks_room       true if it waits because no agent has room for it
+  protection       enforce or report; absent if its service is not protected
+  refused          of a service's first replica: the undeclared connections that
+                   the service has tried in the last hour, each with its fix
+  routes           its routes, with their responses and times
+  published_ports  each with port, protocol, taskPort, cidrs, and copies (the
+                   number of replicas that get new connections)
+  volumes          each with name, path, subPath, state (ok, no-disk, no-data,
+                   no-answer or unknown), used_bytes, free_bytes, backup (none,
+                   ok or failed) and backup_time
+
+With --jobs, it has these for each job:
+  job, schedule, timeZone, next, failed, late, protection, refused, left_by
+  waits            why a run does not start
+  succeeded        end of its last success
+  last             its last run: task, state, began, ended, seconds, exitCode
+                   and message
+
+Times are in seconds since 1970.`;
+
+export const command: Command = new Command("status")
+  .description(
+    "Show the state, health, agent, address, restarts and image of each replica of each service, and the volumes, routes and jobs.",
+  )
+  .option("--json", "print JSON, for programs")
+  .option("--jobs", "show only the jobs; JSON has them only with this option")
+  .addOption(
+    new Option("--usage", "show the CPUs and memory that each replica uses, beside its limits").conflicts(
+      "jobs",
+    ),
+  )
+  .option("--watch", "repeat it every 2 seconds until Ctrl-C")
+  .addHelpText("after", JSON_HELP)
+  .addHelpText(
+    "after",
+    clusterHelp(
+      "all replicas are healthy, and no job has failed or is late",
+      "one is unhealthy or outdated, a job has failed or is late, a volume has\n     lost its data, a disk is full, or nothing runs",
+    ),
+  )
+  .action(async (options: StatusOptions) => status(await cluster(), options));
+
+/** Prints the status of all replicas and jobs. The exit code is 1 if anything cannot work or has lost its data. */
+async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
+  const { json, watch, jobs, usage } = options;
+  const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
+  const show = () =>
+    report(cluster, json === true).then(printReport, async (error: Error) => {
+      throw await explained(cluster, error);
+    });
+  await refuseWhileHalted(cluster);
+  if (cluster.migration) warn(migrationAdvice(cluster));
+  await show();
+  while (watch === true) {
+    await sleep(WATCH_MS);
+    try {
+      await show();
+    } catch (error) {
+      // a master that boots or is replaced will answer again
+      warn((error as Error).message);
+    }
+  }
+}
+
+async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
+  const replicas = await askReplicas(cluster);
+  const [volumes, faults, routers, { jobs }, machines, reboots] = await Promise.all([
+    askVolumes(cluster),
+    storageFaults(cluster, replicas),
+    askRouters(cluster, replicas),
+    askJobs(cluster),
+    json ? [] : machineRemarks(cluster),
+    json ? [] : rebootRemarks(cluster),
+  ]);
+  if (json) faults.forEach((fault) => warn(fault));
+  const [routes, ports] = [routeStates(routers), portStates(routers)];
+  const isAllHealthy =
+    replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy);
+  const remarks = [
+    ...faults,
+    ...machines,
+    ...launcherRemarks(replicas, machines),
+    ...leftRemarks([...replicas, ...jobs]),
+    ...scaleRemarks(replicas),
+    ...protectionRemarks(replicas),
+    ...volumeRemarks(volumes),
+    ...routeRemarks(routers),
+    ...jobRemarks(jobs),
+    ...reboots,
+    ...outdatedLines(cluster),
+  ];
+  return {
+    lines: json
+      ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports)))]
+      : statusLines(
+          WORDS === TERMINAL_WORDS && faults.length > 0 ? FAULT_WORDS : WORDS,
+          WORDS === SCRIPT_WORDS ? replicas : withAgentNames(cluster, replicas),
+          remarks,
+          volumeTable(WORDS === SCRIPT_WORDS ? volumes : onNamedAgents(cluster, volumes)),
+          routeTable(routes),
+          portTable(ports),
+          jobTable(jobs),
+        ),
+    ok: isAllHealthy && faults.length === 0,
+  };
+}
+
+async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
+  const { jobs, isUnknown } = await askJobs(cluster);
+  // fails with the reason
+  if (isUnknown) await askAny(cluster, "jobs", {});
+  const lines =
+    jobs.length === 0
+      ? ["the cluster has no jobs"]
+      : [...jobTable(jobs), ...jobRemarks(jobs), ...leftRemarks(jobs)];
+  return { lines: json ? [JSON.stringify(jobs)] : lines, ok: jobs.every(isJobHealthy) };
+}
+
+async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
+  const replicas = await askReplicas(cluster);
+  const usages = await askUsage(cluster, replicas);
+  return {
+    lines: json ? [JSON.stringify(usages)] : usageLines(WORDS, usages),
+    ok: replicas.every(isHealthy),
+  };
+}
+
+/** The volumes of hosts of your own know their agents only by address. */
+function onNamedAgents(cluster: DeployedCluster, volumes: readonly SeenVolume[]): SeenVolume[] {
+  const names = shownNames(cluster);
+  return volumes.map((volume) => ({ ...volume, agent: names.get(volume.agent) ?? volume.agent }));
+}
+
+function withStates(
+  replica: ReplicaStatus,
+  seen: readonly SeenVolume[],
+  routes: readonly RouteState[],
+  ports: readonly PortState[],
+): object {
+  const published = ports.filter(({ task }) => task === replica.service);
+  const volumes = replica.volumes?.map((one) => ({
+    ...one,
+    ...seen.find(({ name }) => name === one.name)?.seen,
+  }));
+  return {
+    ...replica,
+    volumes,
+    routes: replica.routed && routes.filter(({ task }) => task === replica.service),
+    published_ports: published.length > 0 ? published : undefined,
+  };
+}
+
+function outdatedLines({ outdated, migration }: DeployedCluster): string[] {
+  if (outdated.length === 0 || migration) return [];
+  const machines = `${outdated.join(", ")} ${outdated.length === 1 ? "is" : "are"} out of date`;
+  return [`${machines}; for the reasons, run: npx ${COMMAND} renew --dry-run`];
+}

@@ -1,0 +1,160 @@
+import {
+  hasCompleted,
+  replicaName,
+  type ReplicaStatus,
+  isStopped,
+  isHealthy,
+  type TaskStatus,
+} from "../../../client/cluster/replicas";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { textTable } from "../../../client/terminal/text-table";
+import type { StatusWords } from "./words";
+
+/** An image is shortened to fit the terminal, but not below this many columns. */
+const LEAST_IMAGE_WIDTH = 15;
+
+/**
+ * The table of all replicas, with remarks below it. Scripts read the last line, which is the number of healthy replicas.
+ *
+ * @param definitions as a master reports them: during an update, a replica has several, and the newest counts
+ * @param others more remarks
+ * @param tables the lines of more tables
+ */
+export function statusLines(
+  words: StatusWords,
+  definitions: readonly ReplicaStatus[],
+  others: readonly string[] = [],
+  ...tables: (readonly string[])[]
+): string[] {
+  const replicas = newestDefinitions(definitions);
+  const lastLine = words.lastLine(replicas.filter(isHealthy).length, replicas.length);
+  const remarks = [
+    ...absenceLines(words, replicas),
+    ...unservedLines(replicas),
+    ...memoryLines(replicas),
+    ...unreachableLines(replicas),
+    ...others,
+  ];
+  const parts = [replicaTable(words, replicas), ...tables, remarks].filter((lines) => lines.length > 0);
+  return [...parts.flatMap((lines) => [...lines, ""]), lastLine];
+}
+
+/** The newest definition of each replica, in the order of their names. */
+export function newestDefinitions(definitions: readonly ReplicaStatus[]): ReplicaStatus[] {
+  const sorted = [...definitions].sort((one, other) =>
+    one.task.localeCompare(other.task, "en", { numeric: true }),
+  );
+  return [...new Map(sorted.map((replica) => [replicaName(replica), replica])).values()];
+}
+
+/** A row for each task of these replicas, and for each replica without one. */
+export function replicaTable(
+  words: StatusWords,
+  replicas: readonly ReplicaStatus[],
+  columns: number = process.stdout.columns || Infinity,
+): string[] {
+  const head = [words.replica, "state", "health", "agent", "address", "restarts"];
+  const rows = replicas.flatMap((replica) =>
+    rowsOf(words, replica).map((cells, index) => ({
+      cells,
+      image: replica.mesos[index]?.image ?? replica.image,
+    })),
+  );
+  const rest = textTable(
+    head,
+    rows.map(({ cells }) => cells),
+  );
+  const room = Math.max(
+    LEAST_IMAGE_WIDTH,
+    columns - Math.max(...rest.map((line) => line.length)) - "  ".length,
+  );
+  return textTable(
+    [...head, "image"],
+    rows.map(({ cells, image }) => [...cells, shortImage(image, room)]),
+  );
+}
+
+/** Why replicas run nowhere: a line for each reason. */
+function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): string[] {
+  const names = new Map<string, string[]>();
+  for (const replica of replicas.filter(
+    (one) => one.mesos.length === 0 && !isStopped(one) && !hasCompleted(one),
+  )) {
+    const why = replica.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
+    names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
+  }
+  return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);
+}
+
+/** Replicas that have completed, although requests are meant to reach them. */
+function unservedLines(replicas: readonly ReplicaStatus[]): string[] {
+  return replicas
+    .filter((replica) => hasCompleted(replica) && replica.routed)
+    .map(
+      (replica) =>
+        `${replicaName(replica)} has exited with 0, and serves no requests; to run it again: npx ${COMMAND} restart ${replica.service}`,
+    );
+}
+
+/** Replicas that run again after they have run out of memory. */
+function memoryLines(replicas: readonly ReplicaStatus[]): string[] {
+  return replicas
+    .filter(({ out_of_memory: why }) => why !== undefined)
+    .map((replica) => `${replicaName(replica)} has restarted within the last hour: ${replica.out_of_memory}`);
+}
+
+/** Agents that do not answer Mesos. */
+function unreachableLines(replicas: readonly ReplicaStatus[]): string[] {
+  const silent = replicas.flatMap(({ mesos }) => mesos.filter(({ reachable }) => reachable === false));
+  const tasks = replicas.some(({ volumes }) => volumes) ? "tasks without volumes" : "tasks";
+  return [...new Set(silent.map(({ agent }) => agent))]
+    .sort()
+    .map(
+      (agent) => `${agent} does not answer; if it stays away, its ${tasks} start elsewhere in about a minute`,
+    );
+}
+
+function rowsOf(words: StatusWords, replica: ReplicaStatus): string[][] {
+  const { restarts, mesos } = replica;
+  const name = replicaName(replica);
+  if (mesos.length === 0) {
+    const stopped = replica.scale?.replicas === 0 ? "scaled to 0" : "stopped";
+    const what = isStopped(replica) ? stopped : words.notRunning(lastStateOf(replica));
+    return [[name, hasCompleted(replica) ? "completed" : what, "-", "-", "-", String(restarts)]];
+  }
+  return mesos.map((one) => [
+    name,
+    stateOf(one),
+    healthOf(words, one),
+    one.agent,
+    one.address ?? "-",
+    String(restarts),
+  ]);
+}
+
+function lastStateOf({ state, last_state: lastState }: ReplicaStatus): string {
+  return plain(lastState ?? state);
+}
+
+function healthOf(words: StatusWords, task: TaskStatus): string {
+  const { healthy, declared, reachable, state, well } = task;
+  if (reachable === false) return "-";
+  if (typeof healthy === "boolean") return healthy ? words.healthy : words.unhealthy;
+  return state === "TASK_RUNNING" && declared === true && well === false ? words.starting : "-";
+}
+
+function stateOf({ declared, reachable, state }: TaskStatus): string {
+  if (declared === false) return `other (${plain(state)})`;
+  return reachable === false ? "unreachable" : plain(state);
+}
+
+/** An image without its registry and folders. If that is too wide, its middle is left out, so that name and version still show. */
+function shortImage(image: string | null, width: number): string {
+  const name = image?.replace(/^.*\//, "").replace(/@sha256:(\w{12})\w+$/, "@$1") ?? "-";
+  const end = Math.floor(width / 2);
+  return name.length > width ? `${name.slice(0, width - end - 1)}…${name.slice(-end)}` : name;
+}
+
+function plain(state: string): string {
+  return state.replace(/^TASK_/, "").toLowerCase();
+}

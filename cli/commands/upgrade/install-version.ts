@@ -1,0 +1,75 @@
+import * as fs from "node:fs";
+import { runStep } from "../../new-project/run-step";
+import { inSteps } from "../../new-project/steps";
+import { lockFolder } from "../../../client/stacks/folder-lock";
+import { outputFolder, stackNames } from "../../../client/stacks/stack-files";
+import { synthesize } from "../../../client/stacks/synthesize";
+import { progress } from "../../../client/terminal/print";
+import { isOlder } from "./changelog";
+import { type Installation, manifestIn, PACKAGE, packageFolder, programOf } from "./installation";
+import { mergeClone } from "./merge-clone";
+import { replacePackage } from "./replace-package";
+import { type Source, withoutLogins } from "./source";
+import { Undo } from "./undo";
+import type { Work } from "./work";
+
+/**
+ * Installs another version, and runs the project's program with it.
+ *
+ * @throws Error if either fails, after the earlier version is back
+ */
+export async function installVersion(
+  installation: Installation,
+  source: Source,
+  signal: AbortSignal,
+): Promise<void> {
+  const { project } = installation;
+  const undo = new Undo();
+  let hasTouchedStacks = false;
+  try {
+    await inSteps(progress, async (step) => {
+      await install({ ...installation, undo, step, signal }, source);
+      step("synthesizing with the new version");
+      hasTouchedStacks = true;
+      await runStep(project, [programOf(installation), "synth"], signal);
+    });
+  } catch (error) {
+    const reason = signal.aborted ? "interrupted" : withoutLogins((error as Error).message);
+    const errors = await undo.restore();
+    const outcome =
+      errors.length > 0
+        ? ["nothing was deployed, but the earlier version could not be restored in full:", ...errors]
+        : ["nothing was deployed, and the project keeps its version"];
+    if (hasTouchedStacks && stackNames(project).length > 0) outcome.push(...restoreStacks(project));
+    throw new Error([reason, ...outcome].join("\n"), { cause: error });
+  }
+  undo.discard();
+}
+
+async function install(work: Work, source: Source): Promise<void> {
+  const { version: before = "0.0.0" } = manifestIn(packageFolder(work));
+  fs.mkdirSync(outputFolder(work.project), { recursive: true });
+  // a running deploy must not have its code replaced
+  const unlock = lockFolder(outputFolder(work.project), "synth");
+  work.step(`getting ${PACKAGE} from ${withoutLogins(source.place)}`);
+  await (work.isClone ? mergeClone : replacePackage)(work, source).finally(unlock);
+  const { name, version = "0.0.0" } = manifestIn(packageFolder(work));
+  if (name !== PACKAGE)
+    throw new Error(`the source must have the package ${PACKAGE}, got ${JSON.stringify(name)}`);
+  if (isOlder(version, before))
+    throw new Error(
+      `the source must have version ${before} or newer, got ${version}; a cluster cannot go back`,
+    );
+  if (!fs.existsSync(programOf(work)))
+    throw new Error("the source is older than this command; name a newer one");
+}
+
+/** Replaces what the failed synth has written. The folder may hold states, so it is not restored from a copy. @returns advice */
+function restoreStacks(project: string): string[] {
+  try {
+    synthesize(project);
+    return [];
+  } catch {
+    return ["the synth fails with that version too; correct your program first"];
+  }
+}

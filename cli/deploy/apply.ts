@@ -1,0 +1,104 @@
+/** The steps that `deploy` and `destroy` share: show a plan, ask, and apply it. */
+import { createInterface } from "node:readline/promises";
+import { keepingCopy } from "../../client/cluster/state-copy";
+import { print } from "../../client/terminal/print";
+import { withConstructPaths } from "../../client/stacks/construct-paths";
+import { stepEventIn } from "../../client/terraform/apply-line";
+import { untilStopped } from "../../client/terraform/safe-stop";
+import { startProgress } from "./progress";
+import { sendRawLine } from "./progress/raw-lines";
+import type { Session, SessionOptions } from "./session";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import { askAgents, askMasters, summarize, summaryLines } from "./summary";
+import type { askCluster } from "./summary/masters";
+
+/** Options of commands that change something. */
+export interface ApplyOptions extends SessionOptions {
+  readonly autoApprove?: boolean;
+}
+
+/** Prints a plan in our terms, after Terraform's own if the user has asked for that. */
+export async function showPlan(
+  planned: PlannedStack,
+  { verbose }: SessionOptions,
+  ask?: typeof askCluster,
+): Promise<void> {
+  if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
+  summaryLines(
+    planned.name,
+    summarize(planned, await askMasters(planned, ask), await askAgents(planned)),
+  ).forEach(print);
+}
+
+/** @throws Error unless the user answers yes */
+export async function confirm(
+  question: string,
+  { autoApprove }: ApplyOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  if (autoApprove) return;
+  // not as a terminal, so that Ctrl-C stays a signal
+  const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
+  const closed = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
+  const answer = await Promise.race([lines.question(`\n${question} (yes/no) `, { signal }), closed]).finally(
+    () => lines.close(),
+  );
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Error("not confirmed, so this plan was not applied");
+}
+
+/**
+ * Applies the plan that was shown, and shows the progress. On own hosts, the masters then get the new state.
+ *
+ * @param onLine called with each line of Terraform's output
+ */
+export function applyPlan(
+  session: Pick<Session, "stop">,
+  runner: StackRunner,
+  planned: PlannedStack,
+  options: ApplyOptions,
+  onLine?: (line: string) => void,
+): Promise<void> {
+  return keepingCopy(runner.name, () => applyWithProgress(session, runner, planned, options, onLine));
+}
+
+async function applyWithProgress(
+  { stop }: Pick<Session, "stop">,
+  runner: StackRunner,
+  planned: PlannedStack,
+  { verbose = false }: ApplyOptions,
+  onLine?: (line: string) => void,
+): Promise<void> {
+  await runner.unlockKeys(planned.plan ?? {});
+  const display = startProgress(planned, { verbose });
+  const { signal, tell } = stop;
+  // Ctrl-C also ends the reader of a pipe, such as tee
+  if (process.stdout.isTTY) stop.tell = display.tell;
+  let isDone = false;
+  try {
+    await runner.apply(planned.plan ?? {}, {
+      signal,
+      onLine: (line) => {
+        // the interrupt has ended ssh too, which is no news about the machine
+        if (
+          signal.aborted &&
+          (stepEventIn(line)?.isOfConnection ?? /could not be reached at |trying again in /.test(line))
+        )
+          return;
+        display.hear(line);
+        sendRawLine(line);
+        onLine?.(line);
+      },
+      onStart: (pid) => (stop.applying = pid),
+    });
+    isDone = true;
+  } finally {
+    Object.assign(stop, { tell, applying: undefined });
+    display.end(isDone ? "done" : signal.aborted ? "stopped" : "failed");
+  }
+}
+
+/** The same outside of a session, for a plan of `StackRunner.withPlan`. It does nothing if the plan has no changes. */
+export async function applyShown(runner: StackRunner, planned: PlannedStack): Promise<void> {
+  if (planned.plan !== undefined)
+    await untilStopped("apply", (stop) => applyPlan({ stop }, runner, planned, {}));
+}

@@ -1,0 +1,56 @@
+/** The services and jobs of the program. The masters know neither their dependencies, nor those that are not deployed. */
+import type { OutlinedService } from "../../lib/compose/service-outline";
+import type { Named } from "../../client/cluster/service-names";
+import { type Job, tasksOf } from "./summary/tasks";
+import { resourcesOf } from "./unfinished-moves";
+import { composeServices } from "../../client/stacks/compose-services";
+import { readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
+import { whyUnusable } from "../../client/stacks/stale-stacks";
+import { listOf, type Template } from "../../client/stacks/template";
+
+export interface Declared extends Named, Pick<OutlinedService, "needs" | "isInactive"> {
+  readonly stack: string;
+  readonly cluster?: string;
+  readonly isFromCompose?: boolean;
+}
+
+/** Those of the last synth in the current folder. */
+export function readDeclared(): Declared[] {
+  if (whyUnusable(process.cwd()) !== undefined) return [];
+  return stackNames(".").flatMap((stack) => declaredIn(stack, readStack(stackFolder(".", stack))));
+}
+
+/** Those of one stack. */
+export function declaredIn(stack: string, template: Template): Declared[] {
+  const ofCompose = composeServices(template).map((one) => ({ ...one, stack, isFromCompose: true }));
+  const { services, jobs } = tasksOf(resourcesOf(template));
+  const all: Job[] = [...services, ...jobs];
+  const names = new Map(all.map(({ name, run, resource }) => [(run ?? resource).address, name]));
+  const others = all
+    .filter(({ name }) => !ofCompose.some(({ service }) => service === name))
+    .map(({ name, resource, spec }) => ({
+      stack,
+      cluster: resource.cluster,
+      service: name,
+      application: spec.application,
+      needs: listOf(resource.block?.depends_on)
+        .flatMap((address) => names.get(String(address)) ?? [])
+        .map((service) => ({ service, isAwaited: true })),
+    }));
+  return [...ofCompose, ...others];
+}
+
+/** Sorts services so that each comes before all that it depends on, directly or not. */
+export function dependentsFirst(
+  services: readonly string[],
+  declared: readonly Pick<Declared, "service" | "needs">[],
+): string[] {
+  const seen = new Set<string>();
+  const withDependents = (name: string): string[] => {
+    if (seen.has(name)) return [];
+    seen.add(name);
+    const dependents = declared.filter(({ needs }) => needs.some(({ service }) => service === name));
+    return [...dependents.flatMap(({ service }) => withDependents(service)), name];
+  };
+  return services.flatMap(withDependents).filter((name) => services.includes(name));
+}

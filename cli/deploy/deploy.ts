@@ -1,0 +1,180 @@
+import { withPins } from "../../client/cluster/pins";
+import { migrate, needsMigration } from "../migration";
+import { COMMAND } from "../../client/terminal/command-name";
+import { progress } from "../../client/terminal/print";
+import { shellWord } from "../../client/terminal/shell-word";
+import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { type Choice, readChoice } from "./chosen-services";
+import { commandLine } from "./failure";
+import { refuseBlankHosts } from "./failure/lost-hosts";
+import { JobRoom } from "./job-room";
+import { refuseInterruptedReplacement } from "./machines/hand-over";
+import { moveStates } from "./move-states";
+import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
+import { type PlanOptions, StackPlanner } from "./plan-stack";
+import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
+import { Results } from "./progress/results";
+import { restartFollowers } from "./pull/followers";
+import { checkServices, type DeployedStack } from "./service-check";
+import { inSession, type Session } from "./session";
+import { TerraformFailure } from "../../client/terraform/run-terraform";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import type { DeployPlan } from "./summary";
+
+const AFTER_STOP =
+  "stopped; Terraform has written its state. If the update of a service has begun, the masters finish it, or roll it back if it fails.";
+
+/** Options of the command `deploy`. */
+export interface DeployOptions extends ApplyOptions, PlanOptions {
+  readonly skipUrlCheck?: boolean;
+  /** Whether `run` has started it, for a service of another profile. Nobody confirms that plan. */
+  readonly forRun?: boolean;
+  /** For a command that has asked already: whether a plan goes beyond what the user has confirmed. */
+  readonly needsQuestion?: (planned: PlannedStack) => boolean;
+}
+
+/**
+ * Deploys stacks, one after another. The plan of a stack may depend on the outputs of those before it, so each is confirmed by itself.
+ *
+ * @param names of stacks, services or jobs; none means all
+ */
+export async function deploy(names: readonly string[], options: DeployOptions): Promise<void> {
+  if (options.start !== false) return deployNamed(names, options);
+  await withOtherProfiles(names, () => deployNamed(names, options));
+  if (process.exitCode || options.forRun) return;
+  const heading = "\nNothing was started, and services that run were left as they are. Next:";
+  progress([heading, ...nextCommands(names, options)].join("\n  "));
+}
+
+/** The commands that follow `deploy --no-start`. They deploy no more than the user has named. */
+export function nextCommands(names: readonly string[], options: DeployOptions): string[] {
+  const run = `npx ${COMMAND} run --deps SERVICE COMMAND`;
+  const active = names.filter((name) => ofOtherProfiles([name]).length === 0);
+  if (names.length > 0 && active.length === 0) return [run];
+  return [run, commandLine(active, { ...options, start: true })];
+}
+
+async function deployNamed(names: readonly string[], options: DeployOptions): Promise<void> {
+  const flags: string[] = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
+  if (options.start === false) flags.push("--no-start");
+  const choice = readChoice(names);
+  const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
+  const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
+  const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
+  await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
+    refuseInterruptedReplacement(session.project);
+    const runners = session.chosen.map(session.runnerOf);
+    try {
+      await deployStacks(session, runners, options, names, choice);
+    } catch (error) {
+      // The migration deploys whole stacks, so any other deploy ends with the gate's advice.
+      if (!needsMigration(error) || choice.services.size > 0 || flags.length > 0) throw error;
+      const migrated = await migrate(session, options, names);
+      const others = runners.filter(({ name }) => !migrated.includes(name));
+      if (others.length > 0) await deployStacks(session, others, options, names, choice);
+    }
+  });
+}
+
+/** The same within the session of any command. */
+export async function deployStacks(
+  session: Session,
+  runners: readonly StackRunner[],
+  options: DeployOptions,
+  names: readonly string[] = [],
+  choice: Choice = readChoice(names),
+): Promise<void> {
+  const { signal } = session.stop;
+  if (options.migrateState) await moveStates(runners, true, signal);
+  // so that no machine is created if a later stack cannot get its providers or its state
+  const known: StackRunner[] = [];
+  for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
+  // the first stack fails early enough by itself
+  for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
+  const results = new Results(session, runners);
+  const room = new JobRoom();
+  const hear = (line: string): void => [results, room].forEach((one) => one.hear(line));
+  const planner = new StackPlanner(session, choice, options);
+  const early = planEarly(planner, known, signal);
+  const { moves } = planner;
+  const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
+    if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
+    const steps: PlanSteps = {
+      approve: async (part) => {
+        await showPlan(part, options, moves.askOnce);
+        await early.drop();
+        if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
+        if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
+      },
+      apply: async (part) => {
+        await withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear));
+        moves.changed();
+      },
+    };
+    await steps.approve(planned);
+    await (planner.isPart(runner)
+      ? steps.apply(planned)
+      : applyPreparedFirst(runner, planned, steps, signal));
+    for (const followers of planned.followers ?? []) await restartFollowers(followers);
+    results.changed(runner.name);
+  };
+  const deployed: DeployedStack[] = [];
+  try {
+    for (const runner of runners) {
+      const planned = await (early.take(runner) ?? planner.first(runner));
+      const completed = await planner.completed(runner, planned);
+      await deployPlan(runner, completed).catch(async (error: unknown) => {
+        if (error instanceof TerraformFailure) await refuseBlankHosts(completed, signal);
+        throw error;
+      });
+      deployed.push({ ...completed, only: choice.services.get(runner.name) });
+    }
+  } finally {
+    await early.drop();
+  }
+  if (options.start === false) return;
+  await checkServices({ ...session, names, options }, deployed);
+  await results.print();
+  if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
+  moves.warn();
+  await room.warn(deployed, signal);
+}
+
+/** A stack without changes may still have followers that an interrupted pull has not restarted. */
+async function deployUnchanged(
+  planned: DeployPlan,
+  options: DeployOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  await showPlan(planned, options);
+  const missed = planned.followers?.filter(({ services }) => services.length > 0) ?? [];
+  if (missed.length > 0) await confirm("Restart these services?", options, signal);
+  for (const followers of missed) await restartFollowers(followers);
+}
+
+/** Plans that are made before their turn. They hold as long as no other stack is changed. */
+interface EarlyPlans {
+  take(runner: StackRunner): Promise<PlannedStack> | undefined;
+  /** Forgets those that were not taken, and waits until their locks are released. */
+  drop(): Promise<void>;
+}
+
+/** Number of stacks that are planned early. Each Terraform starts its own providers, and that of AWS takes about 600 MiB. */
+const EARLY = 4;
+
+/** Begins to plan stacks at the same time, because most deploys change only the last. */
+function planEarly(planner: StackPlanner, runners: readonly StackRunner[], signal: AbortSignal): EarlyPlans {
+  const dropped = new AbortController();
+  signal.addEventListener("abort", () => dropped.abort());
+  const plans = new Map(
+    runners.slice(0, EARLY).map((runner) => [runner, planner.first(runner, dropped.signal)]),
+  );
+  const ended = Promise.allSettled(plans.values());
+  return {
+    take: (runner) => (dropped.signal.aborted ? undefined : plans.get(runner)),
+    drop: async () => {
+      dropped.abort();
+      await ended;
+    },
+  };
+}

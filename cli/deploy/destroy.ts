@@ -1,0 +1,54 @@
+import { inOrder, type ListedStack } from "../../client/stacks/manifest";
+import { COMMAND } from "../../client/terminal/command-name";
+import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { refuseApplication } from "./chosen-services";
+import { dependentsOf, UnknownStack } from "./chosen-stacks";
+import { moveStates } from "./move-states";
+import { inSession, type Session } from "./session";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+
+/**
+ * Destroys stacks, each before those that it depends on. It shows all plans first, and asks once.
+ *
+ * @param names of the stacks; none means all of the program. One that has left the program needs its full name.
+ */
+export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
+  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${COMMAND} destroy again`;
+  await inSession(names, { ...options, takesRemoved: true }, afterStop, async (session) => {
+    const { signal } = session.stop;
+    const { all, chosen, removed, runnerOf } = session;
+    const dependents = dependentsOf(
+      inOrder([...all, ...removed.filter(({ canDestroy }) => canDestroy)]),
+      chosen,
+    );
+    if (options.migrateState) await moveStates([...chosen, ...dependents].map(runnerOf), true, signal);
+    await refuseDeployed(dependents, session);
+    const changing = new Map<StackRunner, PlannedStack>();
+    for (const runner of chosen.map(runnerOf).reverse()) {
+      const planned = await runner.plan(true, signal);
+      await showPlan(planned, options);
+      if (planned.plan !== undefined) changing.set(runner, planned);
+    }
+    if (changing.size === 0) return;
+    await confirm(`Destroy ${[...changing.keys()].map(({ name }) => name).join(" and ")}?`, options, signal);
+    for (const [runner, planned] of changing) await applyPlan(session, runner, planned, options);
+  }).catch((error: unknown) => {
+    if (error instanceof UnknownStack) refuseApplication(error.typed);
+    throw error;
+  });
+}
+
+/** Services cannot be destroyed after their cluster. */
+async function refuseDeployed(
+  dependents: readonly ListedStack[],
+  { chosen, runnerOf, stop }: Session,
+): Promise<void> {
+  for (const stack of dependents) {
+    const { plan } = await runnerOf(stack).plan(true, stop.signal);
+    if (!plan?.resource_changes?.length) continue;
+    const names = [...chosen, stack].map(({ name }) => name).join(" ");
+    throw new Error(
+      `the stack ${stack.name} is deployed, and depends on ${stack.dependencies.join(" and ")}; destroy it too: npx ${COMMAND} destroy ${names}`,
+    );
+  }
+}

@@ -1,0 +1,118 @@
+import type { StepEvent } from "../../../lib/contracts/step-events";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { shellWord } from "../../../client/terminal/shell-word";
+import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
+import type { Diagnostic } from "../../../client/terraform/diagnostics";
+import { applyLine } from "../../../client/terraform/apply-line";
+import type { Role, Roles } from "../progress/roles";
+import type { Cause, FailedCommand } from "./cause";
+
+/** The last script of a resource. */
+interface Script {
+  readonly isRemoval: boolean;
+  /** Its output, with the texts of its events. */
+  readonly lines: string[];
+  readonly events: StepEvent[];
+}
+
+/** Number of lines that are shown from the end of a script's output. */
+const LAST_LINES = 15;
+
+/** The last script that each resource has run, by its address. */
+export function scriptOutputs(output: readonly string[]): ReadonlyMap<string, Script> {
+  const scripts = new Map<string, Script>();
+  for (const line of output.flatMap((text) => applyLine(text) ?? [])) {
+    const script = scripts.get(line.address);
+    if (line.kind === "begun" || (line.kind === "script" && script !== undefined)) {
+      const isRemoval = line.kind === "begun" ? line.action === "delete" : script?.isRemoval === true;
+      scripts.set(line.address, { isRemoval, lines: [], events: [] });
+    }
+    if (line.kind === "output") script?.lines.push(line.text);
+    if (line.kind !== "event") continue;
+    const { text, isRoutine, step } = line.event;
+    script?.events.push(line.event);
+    // mere progress explains no failure
+    if (text !== undefined && !(isRoutine && step !== undefined)) script?.lines.push(...text.split("\n"));
+  }
+  return scripts;
+}
+
+/** The cause of a failed provisioner; undefined for any other error. */
+export function scriptCause(
+  { summary, address, detail }: Diagnostic,
+  scripts: ReadonlyMap<string, Script>,
+  roles: Roles,
+  { hasSeveralClusters }: FailedCommand,
+): Cause | undefined {
+  if (address === undefined || !summary.endsWith(" provisioner error")) return undefined;
+  const { isRemoval = false, lines = [], events = [] } = scripts.get(address) ?? {};
+  const failure = events.find((one) => one.failure !== undefined)?.failure;
+  // a step may fail while it waits for another service
+  const role =
+    (failure && "service" in failure ? roles.ofService(failure.service) : undefined) ?? roles.of(address);
+  const aftermath = events.flatMap((one) => one.aftermath ?? []);
+  const cluster =
+    hasSeveralClusters && role?.cluster !== undefined ? ` --cluster ${shellWord(role.cluster)}` : "";
+  const step = isRemoval ? role?.delete : role?.create;
+  return {
+    names: [
+      role === undefined ? roles.pathOf(address) : `${role.kind === "image" ? "image " : ""}${role.name}`,
+    ],
+    ...(failure && "service" in failure
+      ? { text: failure.reason, details: [...failure.details, ...aftermath] }
+      : {
+          text: step === undefined ? "its script has failed" : `failed while ${step}`,
+          details: failure && "job" in failure ? jobOutput(failure.job, events) : lastOutput(lines, detail),
+        }),
+    next: (role === undefined || isRemoval ? [] : commandsFor(role, lines, events)).map(
+      (command) => `npx ${COMMAND}${cluster} ${command}`,
+    ),
+    isScript: true,
+  };
+}
+
+/** The end of a failed job's output, without its progress, and with the consequence. */
+function jobOutput(name: string, events: readonly StepEvent[]): string[] {
+  const consequence = `${name} has failed, so no service that waits for it was started or updated`;
+  return events
+    .flatMap(({ failure, step, text }) =>
+      failure ? consequence : step === undefined ? (text?.split("\n") ?? []) : [],
+    )
+    .slice(-LAST_LINES);
+}
+
+/**
+ * The end of a script's output without the checks that have passed, and Terraform's reason unless it is only the exit code.
+ *
+ * @param detail of Terraform's error, which has the whole command, and the output too if that was suppressed
+ */
+function lastOutput(lines: readonly string[], detail: readonly string[]): string[] {
+  const text = detail.join("\n");
+  const [, reason, output = ""] =
+    /^Error running command '.*?': ((?:exit status|signal:|exec:|fork\/exec|chdir) .*?)\.\sOutput:\s?(.*)$/s.exec(
+      text,
+    ) ?? [];
+  const why = reason ?? text.replace(/^error executing "[^"]*":\s/, "");
+  const all = (lines.length > 0 ? lines : output.split("\n")).filter(
+    (line) => !/^(?:ok {2,}\S|$)/.test(line),
+  );
+  const isExitCode = /^(?:exit|Process exited with) status \d+$/.test(why);
+  return [...all.slice(-LAST_LINES), ...(isExitCode && all.length > 0 ? [] : why.split("\n"))];
+}
+
+function commandsFor({ kind, name }: Role, lines: readonly string[], events: readonly StepEvent[]): string[] {
+  const word = shellWord(name);
+  if (events.some(({ failure }) => failure && "hasOldAgents" in failure)) return ["renew"];
+  // a host that was refused has none of our scripts
+  if (lines.some((line) => /^check-host: (?!warning)/.test(line))) return [];
+  // without a verdict, it has not reached the launcher, and neither would these commands
+  const hasRun = events.some(({ failure }) => failure !== undefined);
+  // the last lines are now those of the previous version; a rehearsal keeps no older ones
+  const wasUndone = events.some(({ rollsBack }) => rollsBack);
+  const since = wasUndone && !process.env[SIMULATED_VARIABLE] ? " --since 30m" : "";
+  if (kind === "service" || kind === "job")
+    return hasRun ? [`logs ${word}${since}`, `events ${word}`, "status"] : [];
+  // ssh knows the agents of a group only by their number in the whole cluster
+  if (kind === "image" || kind === "upload" || /^agent-\w+-\d+$/.test(name)) return [];
+  return [`ssh ${kind === "cluster" ? "master-1" : word} sudo /opt/cdktf-mesos/bin/node-status`];
+}

@@ -1,0 +1,107 @@
+/** Refuses plans after which a task or a Compose service would lack its data, wherever the state is. */
+import { basename } from "node:path";
+import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
+import type { VolumeSpec } from "../../lib/contracts/task-spec";
+import { allResourcesOf, type Template } from "../../client/stacks/template";
+import type { PlannedStack } from "../../client/terraform/stack-runner";
+import {
+  type DataLoss,
+  dataLosses,
+  type DataMount,
+  lossText,
+  missingVariablesText,
+  recordedServices,
+  type ServiceData,
+} from "../../lib/contracts/data-losses";
+import { changesOf } from "./summary/changes";
+import type { Answers } from "./summary/declarations";
+import { askMasters } from "./summary/masters";
+import { stoppedBy } from "./summary/tasks";
+
+/** Whether a deploy installs a task of a cluster. */
+type IsDeployed = (task: string, cluster: string | undefined) => boolean;
+
+/** @throws Error with the ways to go on, if the plan has a loss to which the user has not agreed */
+export async function refuseLostData(planned: PlannedStack, isDeployed?: IsDeployed): Promise<void> {
+  const losses = await lostData(planned, askMasters, isDeployed);
+  if (losses.length > 0) throw new Error(lossText(losses));
+}
+
+/** Addresses of the resources that record where tasks and Compose services keep their data. */
+export function dataRecords(template: Template): string[] {
+  return allResourcesOf(template)
+    .filter(({ args }) => recordedServices(args.input).length > 0)
+    .map(({ address }) => address);
+}
+
+/**
+ * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those of
+ * another stack.
+ *
+ * @throws Error if such a service would lose the values of its secrets
+ */
+export async function lostData(
+  planned: PlannedStack,
+  ask = askMasters,
+  isDeployed: IsDeployed = () => true,
+): Promise<(DataLoss & { cluster?: string })[]> {
+  if (planned.plan === undefined) return [];
+  const changes = changesOf(planned.plan, planned.template);
+  const losses = [];
+  let answers: Answers | undefined;
+  for (const { cluster, ...record } of changes) {
+    const [before, after] = [recordedServices(record.before?.input), recordedServices(record.after?.input)];
+    if (after.length === 0) continue;
+    for (const change of changes.filter((one) => one.cluster === cluster && one.before !== undefined)) {
+      const name = stoppedBy(change);
+      if (name === undefined || before.some(({ task }) => task === name)) continue;
+      const now = after.find(({ task }) => task === name);
+      if (now === undefined && change.action !== "destroy") continue;
+      answers ??= await ask(planned);
+      const { spec: live, isJob } = answers.get(cluster)?.get(name) ?? {};
+      if (live === undefined) continue;
+      if (isDeployed(name, cluster)) refuseUnset(live, now);
+      before.push({ ...liveData(name, live, now, after), isJob });
+    }
+    const removed = recordedServices(record.before?.input, "removed");
+    losses.push(...dataLosses(before, after, removed).map((loss) => ({ ...loss, cluster })));
+  }
+  return losses.filter(({ task, cluster }) => isDeployed(task, cluster));
+}
+
+/** The parts of a deployed spec that concern its data. */
+export interface Deployed {
+  readonly secrets?: Readonly<Record<string, unknown>>;
+  readonly volumes?: readonly Omit<VolumeSpec, "resource">[];
+  readonly container?: { readonly mounts?: readonly { readonly path: string }[] };
+}
+
+/** @throws Error if a live task has secrets whose values are missing now */
+export function refuseUnset({ secrets = {} }: Deployed, now: ServiceData | undefined): void {
+  const names = Object.keys(secrets).filter((name) => now?.unset?.includes(name));
+  if (now !== undefined && names.length > 0)
+    throw new Error(missingVariablesText(now.task, names.join(", ")));
+}
+
+/** A spec does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
+export function liveData(
+  task: string,
+  { volumes = [], container }: Deployed,
+  now: ServiceData | undefined,
+  all: readonly ServiceData[],
+): ServiceData {
+  const mounts = volumes.map(({ path, folder, subPath = "", isReadOnly = false }): DataMount => {
+    return { path, kind: "volume", volume: basename(folder), folder: subPath, isReadOnly };
+  });
+  const store = mounts.find(({ path }) => path === IMAGE_VOLUMES_PATH);
+  const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
+  const others = [...(container?.mounts ?? []).map(({ path }) => path), ...(now?.otherPaths ?? [])];
+  return {
+    task,
+    mounts: mounts.filter((one) => one !== store),
+    store: store && { ...store, path: "", kind: "image" },
+    imagePaths: alike.flatMap(({ imagePaths }) => imagePaths),
+    isUnread: alike.some(({ isUnread }) => isUnread),
+    otherPaths: others.filter((path) => !mounts.some((one) => one.path === path)),
+  };
+}

@@ -1,0 +1,160 @@
+/** Passes the records that only masters hold to new ones: the runs of jobs, completions, stops, scales and pins. */
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { HAND_OVER_FOLDER, type HandOver } from "../../../lib/contracts/hand-over-format";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { mastersOf } from "../../../client/cluster/launcher";
+import { onEach, onHost } from "../../../client/cluster/ssh/run";
+import { COMMAND } from "../../../client/terminal/command-name";
+import { print, progress } from "../../../client/terminal/print";
+import { shellWord } from "../../../client/terminal/shell-word";
+
+/** Records on this computer, while no master has them. */
+interface Saved {
+  /** The real path of the project whose command has saved them. */
+  readonly project: string;
+  /** The instance ids of the masters that had them. */
+  readonly masters: readonly string[];
+  /** In milliseconds since 1970. */
+  readonly savedAt: number;
+  readonly records: readonly HandOver[];
+}
+
+/** After a failed replacement, the old master goes on, and its saved records become too old to trust. */
+const VALID_MS = 24 * 3600 * 1000;
+
+const LOST =
+  "no old master answers, so its records are lost: completed and stopped services start again, scales end, and jobs wait for their " +
+  "next time. Tags lose their digests; if you have pulled any, run deploy --pull afterwards";
+
+/** Each line of its input has a name and the record. */
+const RECEIVE =
+  `umask 077; mkdir -p ${HAND_OVER_FOLDER}; cd ${HAND_OVER_FOLDER}; ` +
+  `while read -r name record; do printf '%s\\n' "$record" >"$name"; done; sync --file-system .`;
+
+/**
+ * Saves the records of a cluster that is about to lose all its masters. They start no more runs of jobs afterwards.
+ *
+ * @param project its folder
+ * @param stop stops services for the replacement; those do not count as stopped by hand
+ */
+export async function saveRecords(
+  project: string,
+  cluster: DeployedCluster,
+  stop?: () => Promise<void>,
+): Promise<void> {
+  const before = await askRecords(cluster);
+  await stop?.();
+  if (before?.some(({ job }) => job !== undefined))
+    progress("waiting for the jobs that are running, for up to 5 minutes");
+  const last = before && ((await askRecords(cluster, true)) ?? before);
+  const earlier = readSaved(savedFile(cluster));
+  if (last === undefined) return earlier === undefined ? print(LOST) : undefined;
+  const stops = new Map(before?.map(({ name, pausedAt }) => [name, pausedAt]));
+  // The master may be the new one of an interrupted run, which has not got them yet.
+  const records = [
+    ...(earlier !== undefined && hasNewMasters(cluster, earlier) ? earlier.records : []),
+    ...last.map((one) => ({ ...one, pausedAt: stops.get(one.name) })),
+  ];
+  const saved: Saved = {
+    project: fs.realpathSync(project),
+    masters: idsOf(cluster),
+    savedAt: Date.now(),
+    records,
+  };
+  const file = savedFile(cluster);
+  fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+  fs.writeFileSync(`${file}.new`, JSON.stringify(saved), { mode: 0o600, flush: true });
+  fs.renameSync(`${file}.new`, file);
+}
+
+/**
+ * Gives the saved records to the masters, if these are new. It also finishes an interrupted run.
+ *
+ * @returns the names of their services and jobs
+ * @throws Error if a master does not take them
+ */
+export async function passSavedRecords(cluster: DeployedCluster): Promise<string[]> {
+  const saved = readSaved(savedFile(cluster));
+  if (saved === undefined || !hasNewMasters(cluster, saved)) return [];
+  const names = await sendRecords(cluster, saved.records);
+  fs.rmSync(savedFile(cluster));
+  return names;
+}
+
+/**
+ * A deploy would give a new master its tasks without the records, so finished work would run again.
+ *
+ * @throws Error if a project has saved records that no new master has taken
+ */
+export function refuseInterruptedReplacement(project: string): void {
+  const names = fs.existsSync(savedFolder()) ? fs.readdirSync(savedFolder()) : [];
+  const files = names.filter((name) => name.endsWith(".json")).map((name) => path.join(savedFolder(), name));
+  const file = files.find((one) => readSaved(one)?.project === fs.realpathSync(project));
+  if (file === undefined) return;
+  throw new Error(
+    "the replacement of a master was interrupted, so a deploy could run completed steps again and start stopped services. First repeat " +
+      `that replace or renew command. If the old master is still there, or to deploy without its records, delete ${shellWord(file)}`,
+  );
+}
+
+/**
+ * Gives all masters the records of those that were not replaced. These need them too, or the deploy would start what was stopped.
+ *
+ * @returns the names of their services and jobs
+ * @throws Error if a master does not take them
+ */
+export async function copyRecords(cluster: DeployedCluster): Promise<string[]> {
+  return sendRecords(cluster, (await askRecords(cluster)) ?? []);
+}
+
+/** Undefined if no master answers. It includes the records of an earlier replacement that no deploy has used yet. */
+async function askRecords(cluster: DeployedCluster, isLast?: boolean): Promise<HandOver[] | undefined> {
+  const answers = await mastersOf(cluster).each("hand-over", { isLast });
+  // A new master has no launcher yet.
+  const usable = answers.filter(({ error }) => error === undefined || error.code === "no-launcher");
+  const hosts = usable.map(({ host }) => host);
+  const kept = await onEach(cluster, hosts, `sudo sh -c 'cat ${HAND_OVER_FOLDER}/*' 2>/dev/null; true`);
+  if (kept.every(({ status }) => status !== 0)) return undefined;
+  return usable.flatMap(({ result = [] }, index) => [
+    ...(kept[index]?.stdout.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as HandOver),
+    ...result,
+  ]);
+}
+
+/** Of several records with one name, the last counts. */
+async function sendRecords(cluster: DeployedCluster, records: readonly HandOver[]): Promise<string[]> {
+  const lines = new Map(records.map((one) => [one.name, `${one.name} ${JSON.stringify(one)}\n`]));
+  const input = [...lines.values()].join("");
+  for (const host of lines.size === 0 ? [] : cluster.masters) {
+    const { status, stderr } = await onHost(cluster, host, `sudo sh -ec ${shellWord(RECEIVE)}`, { input });
+    if (status !== 0)
+      throw new Error(
+        `the master ${host} has not taken the records of the services and jobs: ${stderr}; run npx ${COMMAND} replace again`,
+      );
+  }
+  return [...lines.keys()];
+}
+
+function idsOf({ masters, instanceIds }: DeployedCluster): string[] {
+  return masters.map((host) => instanceIds.get(host) ?? host);
+}
+
+function hasNewMasters(cluster: DeployedCluster, { masters }: Saved): boolean {
+  return idsOf(cluster).some((id) => !masters.includes(id));
+}
+
+function readSaved(file: string): Saved | undefined {
+  const saved = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Saved) : undefined;
+  return saved !== undefined && Date.now() - saved.savedAt < VALID_MS ? saved : undefined;
+}
+
+/** A new master keeps its address, and another cluster with the same name has another one. */
+function savedFile({ name, masters }: DeployedCluster): string {
+  return path.join(savedFolder(), `${name}-${masters[0]}.json`);
+}
+
+function savedFolder(): string {
+  return path.join(os.homedir(), ".cdktf-mesos/hand-over");
+}

@@ -1,0 +1,152 @@
+/** Plans a deploy of some services, which leaves the other changes of their stack pending. */
+import { COMMAND } from "../../../client/terminal/command-name";
+import { plural } from "../../../client/terminal/plural";
+import type { Plan } from "../../../client/terraform/plan";
+import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
+import { refuseLostData } from "../kept-data";
+import { askMasters, type DeployPlan, summarize, type Summary } from "../summary";
+import { type Change, changesOf } from "../summary/changes";
+import type { Answers } from "../summary/declarations";
+import { nameList } from "../summary/name-list";
+import type { Item } from "../summary/summary";
+import { changedTriggers, type Job, type Tasks } from "../summary/tasks";
+import { removalsOf } from "./applications";
+import { blockOf } from "./dependencies";
+import { addLastSteps } from "./last-steps";
+import { stackPart } from "./stack-part";
+import { isIdle, oldVersionNotes, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
+
+/** The plan of a whole stack, and the services and jobs to take from it. */
+export interface Whole {
+  readonly planned: PlannedStack;
+  readonly changes: readonly Change[];
+  readonly tasks: Tasks;
+  readonly included: readonly Job[];
+  /** The applications of which all members are included. */
+  readonly applications?: readonly string[];
+  /** From the masters, if they have been asked. */
+  readonly answers?: Answers;
+  /** False for `--no-start`. */
+  readonly starts?: boolean;
+}
+
+/**
+ * Plans `deploy --no-start`, which installs those of the included services and jobs that do not run.
+ *
+ * @throws Error if that needs a change that takes others down
+ */
+export async function planUnstarted(
+  runner: StackRunner,
+  whole: Whole,
+  signal: AbortSignal,
+): Promise<DeployPlan> {
+  const { planned, changes, tasks } = whole;
+  if (planned.plan === undefined) return planned;
+  const all = [...tasks.services, ...tasks.jobs];
+  const onlyCreates = changes.every(({ action = "create" }) => action === "create");
+  if (all.length === 0 && onlyCreates) return planned;
+  const answers = await askMasters(planned);
+  const live = all.filter((one) => !isIdle(one, tasks, answers));
+  const included = whole.included
+    .filter((one) => !live.includes(one))
+    .map((one) => ({ ...one, run: undefined }));
+  const held = uploadsUnder(live, planned.template, changes);
+  const template = withoutStarts(planned.template, included, held);
+  const idle = { planned: { ...planned, template }, changes, tasks, included, answers, starts: false };
+  const part = await planPart(runner, idle, [], signal);
+  const outdated = whole.included.filter((one) => live.includes(one) && part.pending?.includes(one.name));
+  return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(held), ...oldVersionNotes(outdated)] };
+}
+
+/**
+ * @param replaced resources to replace, as far as these services need them
+ * @throws Error if the services would lose data, or cannot be deployed without a change that takes others down
+ */
+export async function planPart(
+  runner: StackRunner,
+  whole: Whole,
+  replaced: readonly string[],
+  signal: AbortSignal,
+): Promise<DeployPlan> {
+  const { planned, changes, tasks, included, applications = [], starts = true } = whole;
+  const isIncluded = (task: string, cluster: string | undefined) =>
+    included.some(({ name, resource }) => name === task && resource.cluster === cluster);
+  await refuseLostData(planned, isIncluded);
+  const answers = whole.answers ?? (await askMasters(planned));
+  const summary = summarize(planned, answers);
+  const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
+  const isOwn = (item: Item) =>
+    isIncluded(item.name, item.cluster) ||
+    leaving.some(({ name, teardown }) => name === item.name && teardown.cluster === item.cluster);
+  const items = [...summary.services, ...summary.jobs, ...summary.routes, ...summary.access];
+  const waiting = items.filter((item) => item.addresses.length > 0 && !isOwn(item));
+  const { template, targets, needed } = stackPart(
+    planned.template,
+    changes,
+    tasks,
+    included,
+    waiting.length > 0,
+    leaving,
+    starts,
+  );
+  const harm = harmOf(summary, [...tasks.services, ...tasks.jobs], new Set(targets));
+  if (harm !== undefined) throw refusal(whole, harm);
+  const last = starts ? addLastSteps({ template, targets }, changes, included, replaced) : [];
+  const scope = {
+    targets: [...targets, ...last, ...orphans],
+    replaced: replaced.filter((address) => needed.has(address)),
+  };
+  // Without targets, Terraform would plan everything.
+  const hasWork = scope.targets.length > 0 && (scope.replaced.length > 0 || planned.plan !== undefined);
+  const part = hasWork ? await runner.planVariant(template, scope, signal) : { ...planned, plan: undefined };
+  const applied = new Set(
+    changesOf(part.plan ?? {}, template).flatMap(({ action, address }) => (action ? address : [])),
+  );
+  const rest = changes.filter(({ action, address }) => action !== undefined && !applied.has(address));
+  const names = [...new Set(waiting.map(({ name }) => name))];
+  const pending =
+    names.length > 0 || rest.length === 0 || (!starts && included.length > 0)
+      ? names
+      : [plural(rest.length, "other resource")];
+  const access = part.plan === undefined ? [] : summary.access.filter(isOwn);
+  const staysOpen = names.length > 0 && access.some(({ detail }) => detail.includes("removes"));
+  return {
+    ...part,
+    plan: part.plan && withAllOutputs(part.plan, planned.plan),
+    access,
+    pending,
+    notes: staysOpen ? ["removed links stay open until you deploy the whole stack"] : [],
+  };
+}
+
+function refusal({ planned, included, starts = true }: Whole, harm: string): Error {
+  const fact = starts
+    ? `${nameList(included.map(({ name }) => name))} cannot be deployed alone`
+    : "--no-start is not possible";
+  return new Error(`${fact}, because ${harm}; deploy the whole stack: npx ${COMMAND} deploy ${planned.name}`);
+}
+
+/** A plan with targets lacks the outputs that it does not write. The summary finds the machines in those. */
+function withAllOutputs(part: Plan, whole: Plan = {}): Plan {
+  const kept = Object.entries(whole.output_changes ?? {}).map(
+    ([name, { before }]) => [name, { actions: ["no-op"], before, after: before }] as const,
+  );
+  return { ...part, output_changes: { ...Object.fromEntries(kept), ...part.output_changes } };
+}
+
+/** The change among the targets that concerns all services. */
+function harmOf(
+  { machines, data }: Summary,
+  tasks: readonly Job[],
+  targets: ReadonlySet<string>,
+): string | undefined {
+  const isTarget = ({ addresses }: Item) => addresses.some((address) => targets.has(blockOf(address)));
+  const machine = machines.find(({ action }) => !["create", "set-up", "update"].includes(action));
+  if (machine !== undefined) return `the stack would also ${machine.action} ${machine.name}`;
+  const lost = data.find((item) => item.action !== "may-lose" && isTarget(item));
+  if (lost !== undefined) return `the stack also removes or moves ${lost.name}`;
+  const hasNewMaster = tasks.some(
+    ({ resource }) => resource.before && changedTriggers(resource).some((name) => name.startsWith("master_")),
+  );
+  return hasNewMaster ? "a new master needs all services" : undefined;
+}

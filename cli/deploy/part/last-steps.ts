@@ -1,0 +1,51 @@
+/** A Compose service may leave the wait for its health to the last step of its application, which a part of a stack may lack. */
+import { type Block, changeSteps, stepInput } from "../../../client/stacks/template";
+import { type Change, isTainted } from "../summary/changes";
+import { isInstalled, type Job } from "../summary/tasks";
+import { resourcesOf } from "../unfinished-moves";
+import type { StackPart } from "./stack-part";
+
+/**
+ * Changes the part's template so that it waits for the health of all its services, and returns further targets.
+ *
+ * @param changes the plan of the whole stack
+ * @param replaced resources that are replaced although they are unchanged
+ */
+export function addLastSteps(
+  { template, targets }: Pick<StackPart, "template" | "targets">,
+  changes: readonly Change[],
+  included: readonly Job[],
+  replaced: readonly string[],
+): string[] {
+  const copies = new Map(resourcesOf(template).map((one) => [one.address, one]));
+  const steps = included.map((task) => {
+    const copy = copies.get((task.run ?? task.resource).address) as Change;
+    const started = stepInput(copy.block, "start-service", "run-job")?.application?.started ?? [];
+    return { ...task, id: `\${${copy.address}.id}`, block: copy.block, started };
+  });
+  const deferring = steps.filter(({ name, started }) => started.includes(name));
+  // If nothing here waits for its start, its own step can wait.
+  for (const { name, block } of deferring)
+    if (!steps.some((other) => other.name !== name && other.started.includes(name)))
+      changeSteps(block, ["start-service"], ({ application }) => ({
+        application: application && {
+          ...application,
+          started: application.started.filter((one) => one !== name),
+        },
+      }));
+
+  return changes.flatMap((last) => {
+    const copy = copies.get(last.address);
+    if (!copy?.metadata.endsUpdate || targets.includes(last.address)) return [];
+    const triggers = copy.block?.triggers as Block;
+    const own = steps.filter(({ id }) => String(triggers.updated).includes(id));
+    const awaited = own.filter((one) => deferring.includes(one));
+    const isUnfinished = isTainted(last) || last.action === "create";
+    if (!awaited.some((one) => isUnfinished || isInstalled(one) || replaced.includes(one.resource.address)))
+      return [];
+    // With this trigger, the next deploy of all services runs the step again.
+    Object.assign(triggers, { updated: ["part", ...own.map(({ id }) => id)].join(" ") });
+    changeSteps(copy.block, ["end-update"], () => ({ only: awaited.map(({ name }) => name) }));
+    return last.address;
+  });
+}

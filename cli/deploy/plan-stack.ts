@@ -1,0 +1,134 @@
+/** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
+import { clustersWithoutSecret } from "../../client/cluster/state-copy";
+import { type Block, type Template, stepsIn } from "../../client/stacks/template";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import type { Choice } from "./chosen-services";
+import { refuseLostData } from "./kept-data";
+import { planPart, planUnstarted } from "./part";
+import { withoutRefusals } from "./part/records";
+import { withAwaited } from "./part/stack-part";
+import { findPulls } from "./pull";
+import type { Session } from "./session";
+import { askMasters, type DeployPlan } from "./summary";
+import { type Change, changesOf, isTainted, uploadsAmendments } from "./summary/changes";
+import { isInstalled, type Task, tasksOf } from "./summary/tasks";
+import { resourcesOf, UnfinishedMoves } from "./unfinished-moves";
+
+/** Options of `deploy` and `diff` that add to a plan. */
+export interface PlanOptions {
+  /** Whether tags get the digests that they have in their registries now. */
+  readonly pull?: boolean;
+  /** Whether everything is installed again, as with a new value of `repair`. */
+  readonly repair?: boolean;
+  /** False with `--no-start`. */
+  readonly start?: boolean;
+}
+
+/** Plans the stacks of one command. */
+export class StackPlanner {
+  public readonly moves: UnfinishedMoves;
+
+  constructor(
+    private readonly session: Session,
+    private readonly choice: Choice,
+    private readonly options: PlanOptions,
+  ) {
+    this.moves = new UnfinishedMoves(session);
+  }
+
+  /** Whether the command line asks for only a part of a stack. */
+  public isPart({ name }: StackRunner): boolean {
+    return this.choice.services.has(name) || this.options.start === false;
+  }
+
+  /**
+   * The plan of the whole stack, from its state alone.
+   *
+   * @throws Error if a service would lose its data, unless only a part is deployed: `completed` checks that
+   */
+  public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
+    if (this.options.start !== false) this.moves.askEarly(runner);
+    if (this.isPart(runner)) {
+      const lenient = withoutRefusals(runner.template);
+      if (lenient === undefined) return runner.plan(false, signal);
+      return { ...(await runner.planVariant(lenient, {}, signal)), template: runner.template };
+    }
+    const planned = await runner.plan(false, signal, [], this.repaired(runner));
+    await refuseLostData(planned);
+    return planned;
+  }
+
+  /** The plan to apply. It is the first one, unless the masters or the registries add to it, or only some services are named. */
+  public async completed(runner: StackRunner, planned: PlannedStack): Promise<DeployPlan> {
+    const { session } = this;
+    const { plan, template } = planned;
+    const changes = plan === undefined ? resourcesOf(template) : changesOf(plan, template);
+    const tasks = tasksOf(changes);
+    const names = this.choice.services.get(runner.name);
+    const named = [...tasks.services, ...tasks.jobs].filter(({ name }) => names?.includes(name) ?? true);
+    let included = withAwaited(tasks, named);
+    if (this.options.start === false)
+      return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+    const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
+    const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
+    included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
+    const added = [
+      ...(await this.moves.toReplace(planned)),
+      ...pulled.flatMap((one) => one.replaced),
+      ...lostSecretCopies(changes),
+    ];
+    if (changes.some(isTainted)) added.push(...(await undoneAmong(named, planned, names !== undefined)));
+    const replaced = [...new Set([...this.repaired(runner), ...added])];
+    let last: DeployPlan = planned;
+    const applications = this.choice.applications?.get(runner.name);
+    const part = { planned, changes, tasks, included, applications };
+    if (names !== undefined) last = await planPart(runner, part, replaced, session.stop.signal);
+    else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
+    return {
+      ...last,
+      pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
+      followers: pulled.map((one) => one.followers),
+      pins: pulled.flatMap((one) => one.pins),
+      notes: [last, ...pulled].flatMap((one) => one.notes ?? []),
+    };
+  }
+
+  private repaired({ template }: StackRunner): string[] {
+    return this.options.repair ? repairedResources(template) : [];
+  }
+}
+
+/** The resources of services that have returned with a failed one, if this deploy may lack the step that repeats their updates. */
+async function undoneAmong(
+  tasks: readonly Task[],
+  planned: PlannedStack,
+  isPart: boolean,
+): Promise<string[]> {
+  const isRepeated = ({ resource }: Task): boolean =>
+    !isPart && resource.metadata.installs?.isOfWholeUpdate === true;
+  const resting = tasks.filter((one) => !isInstalled(one) && !isRepeated(one));
+  if (resting.length === 0) return [];
+  const answers = await askMasters(planned);
+  return resting.flatMap(({ name, resource }) =>
+    answers.get(resource.cluster)?.get(name)?.isUndone ? resource.address : [],
+  );
+}
+
+/** The resources that give the masters of a cluster its secret, if none of them has it any more. */
+function lostSecretCopies(changes: readonly Change[]): string[] {
+  const clusters = clustersWithoutSecret();
+  return changes.flatMap(({ address, metadata }) =>
+    clusters.includes(metadata.keepsSecretOf ?? "") ? address : [],
+  );
+}
+
+/** The resources that a new value of `repair` would replace. To replace them by name leaves nothing for the next deploy to undo. */
+export function repairedResources(template: Template): string[] {
+  return resourcesOf(template)
+    .filter((one) => {
+      const isOurs =
+        stepsIn(one.block).length > 0 || /\/bin\/[\w-]+/.test(JSON.stringify(one.block?.provisioner ?? []));
+      return uploadsAmendments(one) || (isOurs && "repair" in ((one.block?.triggers ?? {}) as Block));
+    })
+    .map(({ address }) => address);
+}

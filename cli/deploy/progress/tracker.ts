@@ -1,0 +1,236 @@
+import type { StepEvent } from "../../../lib/contracts/step-events";
+import { naturalOrder } from "../../../client/terminal/natural-order";
+import { printable } from "../../../client/terminal/printable";
+import type { ResourceChange, Values } from "../../../client/terraform/plan";
+import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import { changesOf } from "../summary/changes";
+import { declaredElsewhere, isDestroy } from "../summary/moves";
+import { stoppedBy } from "../summary/tasks";
+import type { Action, ApplyLine } from "../../../client/terraform/apply-line";
+import { KINDS, type Role, Roles } from "./roles";
+import { scriptEvent } from "./script-reader";
+
+/** A line of progress. */
+export interface Row {
+  readonly name: string;
+  state: "waiting" | "active" | "done" | "failed";
+  step: string;
+  /** When its first step began, and its last one ended, in seconds since the start. */
+  began?: number;
+  ended?: number;
+}
+
+/** The receiver of what a tracker finds. */
+export interface Listener {
+  /** Called when a machine, service, job or image begins another step, or is done. */
+  changed(row: Row): void;
+  tell(message: string): void;
+}
+
+/** How Terraform has ended. */
+export type Outcome = "done" | "failed" | "stopped";
+
+/** A row, with the actions that it stands for. */
+interface Subject {
+  readonly row: Row;
+  /** Undefined for all other resources. */
+  readonly role?: Role;
+  /** Its step once all is done. */
+  result: string;
+  total: number;
+  left: number;
+  /** When Terraform last mentioned it, which it does every 10 seconds until an action ends or fails. */
+  heardAt?: number;
+  /** Steps of the actions that have begun, by the resource's address. */
+  readonly active: Map<string, string>;
+}
+
+/** An action of the plan. */
+interface Work {
+  readonly subject: Subject;
+  readonly step: string;
+}
+
+const RESULTS = {
+  master: "ready",
+  agent: "ready",
+  cluster: "ready",
+  image: "ready",
+  upload: "uploaded",
+  service: "running",
+  job: "installed",
+};
+const VERBS = { create: "creating", update: "changing", delete: "deleting" };
+
+/** Keeps a row for each machine, service, job and image that a plan changes, and one for all other resources. */
+export class Tracker {
+  public readonly rows: readonly Row[];
+  private readonly roles: Roles;
+  private readonly subjects = new Map<string, Subject>();
+  /** By action and address. */
+  private readonly work = new Map<string, Work>();
+  /** By address, while an action on it runs. */
+  private readonly running = new Map<string, Work>();
+  private readonly told = new Set<string>();
+
+  /** @param now seconds since the start */
+  constructor(
+    { template, plan }: Pick<PlannedStack, "template" | "plan">,
+    private readonly listener: Listener,
+    private readonly now: () => number,
+  ) {
+    this.roles = new Roles(template);
+    const moving = movingAway({ template, plan });
+    for (const { address, change } of plan?.resource_changes ?? []) {
+      const found = this.roles.of(address, change.before);
+      const role =
+        found && moving.has(address)
+          ? { ...found, delete: "leaving this stack" }
+          : withLiveStep(found, change);
+      for (const action of change.actions) if (action in VERBS) this.add(address, action as Action, role);
+    }
+    const rank = ({ role }: Subject) => (role === undefined ? KINDS.length : KINDS.indexOf(role.kind));
+    this.rows = [...this.subjects.values()]
+      .sort((one, other) => rank(one) - rank(other) || naturalOrder(one.row.name, other.row.name))
+      .map(({ row }) => row);
+  }
+
+  private add(address: string, action: Action, role: Role | undefined): void {
+    const step = role?.[action];
+    // An action without a step takes no time. The old objects of a resource count once.
+    if ((role !== undefined && step === undefined) || this.work.has(`${action} ${address}`)) return;
+    const subject = this.subjectOf(role);
+    // The result of a job's run wins over that of its installation, in any order.
+    const earlier = role?.kind === "job" && subject.result;
+    if (role !== undefined && action === "create")
+      subject.result = role.result ?? (earlier || RESULTS[role.kind]);
+    else if (role?.removes && action === "delete") subject.result ||= "removed";
+    subject.left = ++subject.total;
+    this.work.set(`${action} ${address}`, {
+      subject,
+      step: step ?? `${VERBS[action]} ${this.roles.pathOf(address)}`,
+    });
+  }
+
+  private subjectOf(role: Role | undefined): Subject {
+    const cluster = this.roles.hasSeveralClusters && role?.cluster !== undefined ? `${role.cluster} ` : "";
+    const name =
+      role === undefined
+        ? "other resources"
+        : `${cluster}${role.kind === "image" ? "image " : ""}${role.name}`;
+    const key = `${role?.kind} ${name}`;
+    const row: Row = { name: printable(name), state: "waiting", step: "waiting" };
+    if (!this.subjects.has(key))
+      this.subjects.set(key, { row, role, result: "", total: 0, left: 0, active: new Map() });
+    return this.subjects.get(key) as Subject;
+  }
+
+  /** Takes a line of Terraform's output. */
+  public hear(line: ApplyLine): void {
+    const { address } = line;
+    const work = this.running.get(address);
+    if (work !== undefined) work.subject.heardAt = this.now();
+    if (line.kind === "event") return this.read(address, line.event);
+    if (line.kind === "output") return this.read(address, scriptEvent(line.text));
+    if (line.kind === "begun") return this.begin(address, line.action);
+    if (work === undefined || line.kind === "note") return;
+    const { subject, step } = work;
+    if (line.kind === "script") subject.active.set(address, step);
+    else {
+      this.running.delete(address);
+      subject.active.delete(address);
+      subject.left--;
+    }
+    this.update(subject);
+  }
+
+  private begin(address: string, action: Action): void {
+    const work = this.work.get(`${action} ${address}`);
+    if (work === undefined) return;
+    this.work.delete(`${action} ${address}`);
+    const { subject, step } = work;
+    const { row, active } = subject;
+    this.running.set(address, work);
+    subject.heardAt = this.now();
+    row.began ??= subject.heardAt;
+    active.set(address, step);
+    this.update(subject);
+  }
+
+  private read(address: string, { text, isRoutine, step, failure, result }: StepEvent): void {
+    const { subject } = this.running.get(address) ?? {};
+    const message = isRoutine ? undefined : text;
+    if (subject !== undefined && result !== undefined) subject.result = result;
+    if (message !== undefined)
+      this.tell(address, subject?.role === undefined ? undefined : subject.row.name, message);
+    if (subject?.role === undefined || step === undefined) return;
+    if (failure !== undefined) subject.row.state = "failed";
+    subject.active.set(address, step);
+    this.update(subject, message !== undefined);
+  }
+
+  /** Prints a message after the name of its source. One that several masters or attempts print is shown once. */
+  private tell(address: string, name: string | undefined, message: string): void {
+    // our other scripts name what they are about, and may print commands to copy
+    const source = name ?? (this.roles.isInCluster(address) ? "" : printable(this.roles.pathOf(address)));
+    const text = message.startsWith(source) ? message : `${source}: ${message}`;
+    if (!this.told.has(text)) this.listener.tell(text);
+    this.told.add(text);
+  }
+
+  /** @param isTold whether a message has reported the change */
+  private update({ row, role, result, total, left, active }: Subject, isTold = false): void {
+    const { step: before } = row;
+    const [step] = active.values();
+    if (row.state !== "failed") row.state = left === 0 ? "done" : step === undefined ? "waiting" : "active";
+    if (left === 0 || row.state === "failed") row.ended = this.now();
+    if (role === undefined)
+      row.step = printable(`${total - left} of ${total} done${step === undefined ? "" : `, ${step}`}`);
+    else row.step = left === 0 ? result || RESULTS[role.kind] : (step ?? "waiting");
+    const isNews = role === undefined ? left === 0 : row.state !== "waiting" && row.step !== before;
+    if (isNews && !isTold) this.listener.changed(row);
+  }
+
+  /** Marks all that is not done. Terraform does not report a failure before it ends. */
+  public end(outcome: Outcome): void {
+    for (const { row, role, result, total, left, active, heardAt } of this.subjects.values()) {
+      if (row.state === "done" || row.state === "failed") continue;
+      const [step] = active.values();
+      const hasFailed = step !== undefined && outcome === "failed";
+      row.state = outcome === "done" ? "done" : hasFailed ? "failed" : "waiting";
+      if (role === undefined)
+        row.step = `${outcome === "done" ? total : total - left} of ${total} done${hasFailed ? ", failed" : ""}`;
+      else if (outcome === "done") row.step = result || RESULTS[role.kind];
+      else if (step !== undefined) row.step = `${outcome} while ${step}`;
+      else row.step = row.began === undefined ? "not started" : "not finished";
+      row.ended = outcome === "failed" ? heardAt : this.now();
+    }
+  }
+}
+
+/** A service keeps running if only its masters or the cluster's `repair` have changed, so its step is not "starting". */
+function withLiveStep(role: Role | undefined, change: ResourceChange["change"]): Role | undefined {
+  if (role?.kind !== "service" || role.create === undefined || !change.before) return role;
+  const [before = {}, after = {}, unknown = {}] = [change.before, change.after, change.after_unknown].map(
+    (values) => (values as { triggers?: Values } | undefined)?.triggers ?? {},
+  );
+  const changed = Object.keys({ ...before, ...after, ...unknown }).filter(
+    (name) => unknown[name] || before[name] !== after[name],
+  );
+  if (changed.length === 0 || !changed.every((name) => /^(?:master_\d+|repair)$/.test(name))) return role;
+  return { ...role, create: changed.includes("repair") ? "checking" : "sending it to the masters" };
+}
+
+/** The addresses of the resources that would stop a task, if another stack of the program did not declare it. */
+function movingAway({ template, plan = {} }: Pick<PlannedStack, "template" | "plan">): Set<string> {
+  const changes = changesOf(plan, template);
+  const moving = changes.filter((one) => declaredElsewhere(stoppedBy(one) ?? "", one) !== undefined);
+  return new Set(isDestroy(changes) ? [] : moving.map(({ address }) => address));
+}
+
+/** The time that a row has taken so far, like `8 s` or `2 min 5 s`; empty if it has not begun. */
+export function timeOf({ began, ended }: Pick<Row, "began" | "ended">, now: number): string {
+  if (began === undefined) return "";
+  const seconds = Math.floor((ended ?? now) - began);
+  return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}

@@ -1,0 +1,62 @@
+import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
+import type { ListedPin } from "../../../lib/contracts/pin-format";
+import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { mastersOf } from "../../../client/cluster/launcher";
+import { LAUNCHER_DIRECTORY } from "../../../client/cluster/launcher-directory";
+import type { Masters } from "../../../client/cluster/launcher/masters";
+import type { LauncherError } from "../../../client/cluster/launcher/session";
+import { shownNames } from "../../../client/cluster/nodes";
+import type { ReplicaStatus } from "../../../client/cluster/replicas";
+import { onHost } from "../../../client/cluster/ssh/run";
+import type { Declaration } from "../summary/declarations";
+
+/** The answer of one master. */
+export interface MasterAnswer {
+  readonly name: string;
+  /** Why it cannot say what runs. A blank one has neither the launcher nor the settings of a node. */
+  readonly fault?: "unreachable" | "changed-host-key" | "blank" | "no-launcher" | "no-leader";
+  /** The last line of its errors. */
+  readonly error?: string;
+  readonly replicas?: readonly ReplicaStatus[];
+  /** Absent if it has a fault. */
+  readonly declarations?: readonly Declaration[];
+  readonly pins?: readonly ListedPin[];
+}
+
+/** Asks all masters what they want and what runs, in one session each. It changes nothing there. */
+export function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswer[]> {
+  const names = shownNames(cluster);
+  const ask = async (host: string) => ({
+    name: names.get(host) ?? host,
+    ...(await answerOf(mastersOf(cluster), host).catch((error: LauncherError) => faultOf(cluster, error))),
+  });
+  return Promise.all(cluster.masters.map(ask));
+}
+
+async function answerOf({ on }: Masters, host: string): Promise<Omit<MasterAnswer, "name">> {
+  const [replicas, declarations] = await Promise.all([
+    on(host, "status", { mustAnswer: true }),
+    on(host, "declarations", {}).catch(() => undefined),
+  ]);
+  // Only a definition with another image than the declared one can have a tag that was rolled back.
+  const hasOtherImage = declarations?.some(({ image, spec }) => image !== spec?.image);
+  const pins = hasOtherImage ? await on(host, "pins", {}).catch(() => undefined) : undefined;
+  return { replicas, declarations, pins };
+}
+
+async function faultOf(
+  cluster: DeployedCluster,
+  { host, code, message, isMissed }: LauncherError,
+): Promise<Omit<MasterAnswer, "name">> {
+  const error = message.split("\n").at(-1);
+  if (isMissed)
+    return { fault: message.includes(CHANGED_HOST_KEY) ? "changed-host-key" : "unreachable", error };
+  if (code === "no-leader") return { fault: code, error };
+  const { stdout } = await onHost(
+    cluster,
+    host,
+    `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ] || echo blank`,
+  );
+  return stdout.includes("blank") ? { fault: "blank" } : { fault: "no-launcher", error };
+}

@@ -1,0 +1,137 @@
+/** Deploys in several steps, between which a command works on the machines. */
+import { deployedProject, owningMachines, synthesizedProject } from "../../client/cluster/chosen-cluster";
+import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { type MachineOutput, ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
+import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
+import { clusterSummaries } from "../../client/stacks/cluster-summary";
+import { COMMAND } from "../../client/terminal/command-name";
+import { print } from "../../client/terminal/print";
+import { existingResources, type Plan, type StateResource } from "../../client/terraform/plan";
+import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { refuseLostData } from "./kept-data";
+import { inSession, type Session } from "./session";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+
+/** Does the work of a command on the cluster that the command line chooses. The project must be synthesized. */
+export async function inSteps(
+  command: string,
+  options: ApplyOptions,
+  work: (steps: Steps) => Promise<void>,
+): Promise<void> {
+  const project = owningMachines(synthesizedProject(options));
+  const cluster = await project.cluster();
+  await inSession(
+    [],
+    options,
+    `stopped; to continue, run npx ${COMMAND} ${command} again`,
+    async (session) => {
+      const runners = session.all.map(session.runnerOf);
+      const summaries = ({ template }: StackRunner) =>
+        clusterSummaries(template).filter(([, { name }]) => name === cluster.name);
+      const home = runners.find(({ name }) => name === project.stack);
+      const [own, ...namesakes] = home ? summaries(home).filter(([, one]) => !one.isImported) : [];
+      if (home === undefined || own === undefined || namesakes.length > 0)
+        throw new Error(
+          `the stack ${project.stack} must create exactly one cluster of this name; name another with --stack`,
+        );
+      const users = runners.filter(
+        (one) => one !== home && summaries(one).some(([, { isImported }]) => isImported),
+      );
+      for (const runner of [home, ...users]) await runner.prepare(session.stop.signal);
+      await work(new Steps(session, options, home, users, cluster, own[0]));
+    },
+  );
+}
+
+/** The stack of a deployed cluster, and the others that have tasks on it. */
+export class Steps {
+  constructor(
+    private readonly session: Session,
+    private readonly options: ApplyOptions,
+    public readonly home: StackRunner,
+    private readonly users: readonly StackRunner[],
+    /** As it was deployed when the command began. */
+    public readonly cluster: DeployedCluster,
+    /** Path of its construct. */
+    public readonly path: string,
+  ) {}
+
+  /** Aborts at Ctrl-C. */
+  public get signal(): AbortSignal {
+    return this.session.stop.signal;
+  }
+
+  /** The resources in the state of the cluster's stack. */
+  public async state(): Promise<StateResource[]> {
+    return existingResources({ prior_state: await this.home.state<Plan["prior_state"]>() });
+  }
+
+  /** Plans the cluster's stack, or only some targets. Only the last plan can be applied. */
+  public plan(targets: readonly string[] = [], replaced: readonly string[] = []): Promise<PlannedStack> {
+    this.signal.throwIfAborted();
+    return this.home.plan(false, this.signal, targets, replaced);
+  }
+
+  /**
+   * Prints a plan and some more lines, and asks.
+   *
+   * @throws Error unless the user answers yes
+   */
+  public async ask(planned: PlannedStack, lines: readonly string[], question: string): Promise<void> {
+    await refuseLostData(planned);
+    await showPlan(planned, this.options);
+    if (lines.length > 0) ["", ...lines].forEach(print);
+    if (planned.plan !== undefined) await confirm(question, this.options, this.signal);
+  }
+
+  /** Applies the last plan of a stack, and shows the progress. */
+  public async apply(planned: PlannedStack, runner = this.home): Promise<void> {
+    this.signal.throwIfAborted();
+    if (planned.plan !== undefined) await applyPlan(this.session, runner, planned, this.options);
+  }
+
+  /** Deploys the cluster's stack and the others, each after a question. */
+  public deployAll(): Promise<void> {
+    return this.deploy([this.home, ...this.users]);
+  }
+
+  /** The same for only the others. */
+  public deployOthers(): Promise<void> {
+    return this.deploy(this.users);
+  }
+
+  /** The cluster as the steps so far have deployed it. */
+  public clusterNow(): Promise<DeployedCluster> {
+    return deployedProject().cluster();
+  }
+
+  /** The cluster as it is after a plan of its whole stack, without the machines that have no address yet. */
+  public clusterAfter({ plan, folder }: PlannedStack): Promise<DeployedCluster> {
+    const outputs = Object.fromEntries(
+      Object.entries(plan?.output_changes ?? {})
+        .filter(([name, { after }]) => /^mesos_(cluster|volumes)_/.test(name) && after)
+        .map(([name, { after }]) => [name, { value: after }]),
+    );
+    const output = ownOutputs(outputs).find(({ name }) => name === this.cluster.name);
+    if (output === undefined) throw new Error(`the plan has no output for the cluster ${this.cluster.name}`);
+    const exists = (machine: MachineOutput) => "host" in machine;
+    const known = {
+      ...output,
+      masters: output.masters.filter(exists),
+      agents: output.agents.filter(exists),
+      urls: [],
+    };
+    return withKeyAgents({
+      ...clusterOf(known, folder, outputs),
+      privateKeyFile: this.cluster.privateKeyFile,
+    });
+  }
+
+  private async deploy(runners: readonly StackRunner[]): Promise<void> {
+    for (const runner of runners) {
+      const planned = await runner.plan(false, this.signal);
+      await this.ask(planned, [], `Deploy ${runner.name}?`);
+      await this.apply(planned, runner);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+import type { ResourceMetadata } from "../../../lib/contracts/resource-metadata";
+import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { metadataOf } from "../../../client/stacks/resource-metadata";
+import {
+  allResourcesOf,
+  type Block,
+  listOf,
+  provisionersIn,
+  type Template,
+} from "../../../client/stacks/template";
+import { naturalOrder } from "../../../client/terminal/natural-order";
+import { constructPaths } from "../../../client/stacks/construct-paths";
+import type { Plan, ResourceChange, Values } from "../../../client/terraform/plan";
+import type { ResourceAction } from "./summary";
+
+/** A resource of a plan, with its configuration. */
+export interface Change {
+  readonly address: string;
+  readonly type: string;
+  /** Undefined if the resource stays as it is. */
+  readonly action?: ResourceAction;
+  /** Its values before the deploy, with `SENSITIVE` in the place of sensitive ones; undefined if it does not exist then. */
+  readonly before?: Values;
+  readonly after?: Values;
+  /** Its entry in the plan. That has sensitive values: compare them, but never print them. */
+  readonly planned: ResourceChange;
+  /** Its configuration; undefined if it was removed from the code. */
+  readonly block?: Block;
+  /** Its purpose, if it is one of ours; empty if it was removed from the code. */
+  readonly metadata: ResourceMetadata;
+  /** Path of its construct below the stack, or else its address without the type. */
+  readonly name: string;
+  /** Name of the cluster of which it is a part, or on which it runs. */
+  readonly cluster?: string;
+}
+
+const SENSITIVE = "(sensitive)";
+
+const ACTIONS: Readonly<Record<string, ResourceAction>> = {
+  create: "create",
+  delete: "destroy",
+  forget: "forget",
+};
+
+/** All resources of a plan, also those that stay as they are, in the order of their names. */
+export function changesOf({ resource_changes: changes = [] }: Plan, template: Template): Change[] {
+  const blocks = new Map(allResourcesOf(template).map(({ address, args }) => [address, args]));
+  const paths = constructPaths(template);
+  const metadata = metadataOf(template);
+  const clusters = clusterSummaries(template).map(([path, { name }]) => ({
+    name,
+    prefix: `${path.slice(path.indexOf("/") + 1)}/`,
+  }));
+  const clusterAt = (address: unknown) =>
+    clusters.find(({ prefix }) => paths.get(String(address))?.startsWith(prefix))?.name;
+  const read = (planned: ResourceChange): Change => {
+    const { address, type = "", change } = planned;
+    const [, base = address, key = ""] = /^([^[]+)(\[.*\])$/.exec(address) ?? [];
+    const block = blocks.get(base);
+    const launcher = listOf(block?.depends_on).find((other) => /Teardown_Services/.test(String(other)));
+    return {
+      address,
+      type,
+      planned,
+      block,
+      metadata: metadata.get(base) ?? {},
+      action: actionOf(planned),
+      before: masked(change.before ?? undefined, change.before_sensitive) as Values | undefined,
+      after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,
+      name: paths.has(base) ? `${paths.get(base)}${key}` : address.replace(`${type}.`, ""),
+      cluster: clusterAt(base) ?? clusterAt(launcher),
+    };
+  };
+  return changes
+    .filter(({ mode }) => mode !== "data")
+    .map(read)
+    .sort(byName);
+}
+
+function actionOf({
+  change: { actions, importing },
+  previous_address: moved,
+}: ResourceChange): ResourceAction | undefined {
+  if (actions.length > 1) return "replace";
+  if (actions[0] !== "no-op") return ACTIONS[actions.join()] ?? "update";
+  if (importing !== undefined) return "import";
+  return moved === undefined ? undefined : "move";
+}
+
+function masked(value: unknown, marks: unknown): unknown {
+  if (value === null || value === undefined || !marks) return value;
+  if (typeof value !== "object") return marks === true ? SENSITIVE : value;
+  const member = (key: string | number, one: unknown) =>
+    masked(one, marks === true || (marks as Values)[key]);
+  if (Array.isArray(value)) return value.map((one, index) => member(index, one));
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, member(key, one)]));
+}
+
+/** Sorts `agent-2` before `agent-10`. */
+export function byName(one: { readonly name: string }, other: { readonly name: string }): number {
+  return naturalOrder(one.name, other.name);
+}
+
+/** Whether the existing object is deleted, with a successor or without. */
+export function isDeleted({ planned }: Change): boolean {
+  return planned.change.actions.includes("delete");
+}
+
+/** Whether a resource is replaced because an earlier deploy failed to create it. */
+export function isTainted({ planned }: Change): boolean {
+  return planned.action_reason === "replace_because_tainted";
+}
+
+/** Texts by their names: the triggers of a `null_resource`, or the input of a `terraform_data`. */
+export type Texts = Readonly<Record<string, string | undefined>>;
+
+/** The input of a `terraform_data`; empty for other values. */
+export function inputOf(values: Values | null | undefined): Texts {
+  return (values?.input ?? {}) as Texts;
+}
+
+/** The triggers of a `null_resource` before and after the deploy. They may be sensitive, and those that are not known yet are missing. */
+export function triggersOf({ type, planned: { change } }: Change): readonly [before: Texts, after: Texts] {
+  const of = (values?: Values | null) => ((type === "null_resource" && values?.triggers) || {}) as Texts;
+  return [of(change.before), of(change.after)];
+}
+
+/** Whether a resource stops the tasks of its cluster when it is destroyed. With `forget`, none does, and the masters may be gone. */
+export function stopsTasks({ metadata }: Change): boolean {
+  return metadata.removes?.kind === "tasks";
+}
+
+/** Whether a resource uploads the launcher and the amendments to a master. */
+export function uploadsAmendments({ metadata }: Change): boolean {
+  return metadata.amendments !== undefined;
+}
+
+/** The provisioners of one type that a resource has in its configuration. */
+export function provisionersOf({ block }: Change, type: "file" | "local-exec"): Block[] {
+  return provisionersIn(block, type);
+}
+
+/** The text that Terraform uploads to a file whose path has this ending. */
+export function uploadOf(change: Change, ending: string): string | undefined {
+  const file = provisionersOf(change, "file").find(({ destination }) => String(destination).endsWith(ending));
+  return file?.content as string | undefined;
+}

@@ -1,0 +1,97 @@
+import type { Pin } from "../../../client/cluster/pins";
+import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import type { Followers } from "../pull/followers";
+import { accessItems } from "./access";
+import { changesOf } from "./changes";
+import { costOf } from "./cost";
+import { containerData, storedData } from "./data";
+import type { Answers } from "./declarations";
+import { imageItems } from "./images";
+import { jobItems } from "./jobs";
+import { machinesOf, majorityWarnings } from "./machines";
+import { openingLines } from "./openings";
+import { roleItems } from "./role-rights";
+import { routeItems } from "./routes";
+import { serviceChanges } from "./services";
+import type { Summary } from "./summary";
+import { tasksOf } from "./tasks";
+import { type AskedUpload, uploadSummary } from "./uploads";
+import { volumesOf } from "./volumes";
+
+export { askMasters } from "./masters";
+export type { Summary } from "./summary";
+export { summaryLines } from "./text";
+export { askAgents } from "./uploads";
+
+/** A plan, with the parts of its summary that Terraform does not know. */
+export interface DeployPlan
+  extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
+  /** The digests that its services and jobs get. */
+  readonly pins?: readonly Pin[];
+  /** The services to restart once it is applied. */
+  readonly followers?: readonly Followers[];
+}
+
+/**
+ * Finds out what a plan means for a cluster.
+ *
+ * @param answers from `askMasters`; without them, it knows only the state
+ * @param asked from `askAgents`
+ */
+export function summarize(
+  { plan = {}, template, pulls, pending, access, notes: known = [] }: DeployPlan,
+  answers: Answers = new Map(),
+  asked: readonly AskedUpload[] = [],
+): Summary {
+  const all = changesOf(plan, template);
+  // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
+  const changes = all.filter(({ planned }) => planned.deposed === undefined);
+  const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
+  const machines = machinesOf(changes);
+  const volumes = volumesOf(changes, machines);
+  const tasks = { ...tasksOf(changes, answers), pulls };
+  const services = serviceChanges(tasks, { changes, volumes, clusters });
+  const { uploads, conflicts, warnings, notes } = uploadSummary(changes, asked);
+  const items = {
+    machines: machines.flatMap(({ name, cluster, action, detail, addresses }) =>
+      action ? { name, cluster, action, detail, addresses } : [],
+    ),
+    services: services.map(({ item }) => item),
+    jobs: jobItems(tasks),
+    routes: routeItems(tasks, clusters),
+    access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
+    images: imageItems(changes),
+    uploads,
+    data: [...storedData(changes, volumes), ...containerData(services, machines)],
+  };
+  const openings = openingLines(changes, clusters);
+  const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
+  // It only follows the services and jobs of its application.
+  for (const one of changes) if (one.metadata.endsUpdate) listed.add(one.address);
+  return {
+    ...items,
+    conflicts,
+    cost: costOf(all, plan, template),
+    others: all.flatMap(({ address, type, name, action, planned: { deposed } }) => {
+      if (action === undefined || (listed.has(address) && deposed === undefined)) return [];
+      return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };
+    }),
+    outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
+    // The files of services whose changes are pending are meant to be out of date.
+    warnings: [...majorityWarnings(machines), ...(pending?.length ? [] : warnings)],
+    notes: [...answers]
+      .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
+      .concat(notes, known),
+    ...(openings.length > 0 && { openings }),
+    ...(pulls && { pulls }),
+    ...(pending && { pending }),
+  };
+}
+
+function unanswered(cluster: string | undefined): string {
+  return (
+    `the masters of ${cluster} did not answer, so this plan ` +
+    "misses what was changed outside this stack, such as a rollback or a stop"
+  );
+}

@@ -1,0 +1,149 @@
+import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { bearable } from "../../inspect/plan-guard/master-losses";
+import { blocksOf } from "../../../client/stacks/template";
+import { plural } from "../../../client/terminal/plural";
+import { isCombined, tagOf, type Values } from "../../../client/terraform/plan";
+import { byName, type Change, isTainted } from "./changes";
+import { hostsOf } from "./hosts";
+import type { Item, MachineAction } from "./summary";
+
+/** A machine of a cluster, or a group that AWS scales. */
+export interface Machine extends Omit<Item, "action"> {
+  /** Undefined if it stays as it is. */
+  readonly action?: MachineAction;
+  /** Set for a master that is an agent too. */
+  readonly runsTasks?: boolean;
+}
+
+type Effect = Pick<Machine, "action" | "detail">;
+
+/** All machines of a plan, also those that stay as they are: masters, then agents. */
+export function machinesOf(changes: readonly Change[]): Machine[] {
+  const groups = changes.filter(({ type }) => type === "aws_autoscaling_group");
+  const machines = [
+    ...changes.filter(({ type }) => type === "aws_instance").flatMap((one) => ours(one, instanceEffect(one))),
+    ...groups.flatMap((one) => ours(one, groupEffect(one))),
+    ...hostsOf(changes),
+  ];
+  const live = new Set(machines.filter((one) => isMaster(one) && !isGone(one)).map(({ cluster }) => cluster));
+  const withTasks = (one: Machine) =>
+    !isMaster(one) && isWiped(one) && live.has(one.cluster)
+      ? { ...one, detail: `${one.detail}; its tasks restart elsewhere` }
+      : one;
+  return machines
+    .map(withTasks)
+    .sort((one, other) => Number(isMaster(other)) - Number(isMaster(one)) || byName(one, other));
+}
+
+/** Whether a machine is a master, by the name that the library gives it. */
+export function isMaster({ name }: Machine): boolean {
+  return /^master-\d+$/.test(name);
+}
+
+/** Whether a machine loses the files of its tasks. */
+export function isWiped({ action }: Machine): boolean {
+  return action === "replace" || action === "remove" || action === "clean";
+}
+
+function isGone({ action }: Machine): boolean {
+  return action === "remove" || action === "clean" || action === "forget";
+}
+
+/** Warnings for clusters that stay, but lose the majority of their masters. */
+export function majorityWarnings(machines: readonly Machine[]): string[] {
+  const all = machines.filter(isMaster);
+  return [...new Set(all.map(({ cluster }) => cluster))].flatMap((cluster) => {
+    const masters = all.filter((one) => one.cluster === cluster);
+    const down = masters.filter((one) => isWiped(one) || one.action === "resize");
+    if (masters.every(isGone) || down.length <= bearable(masters.length)) return [];
+    if (masters.length === 1) {
+      const effect = down.some(isWiped)
+        ? "is replaced, so all its services stop"
+        : "is stopped, and nothing restarts tasks meanwhile";
+      return `the only master of ${cluster} ${effect}`;
+    }
+    return (
+      `${down.length} of ${plural(masters.length, "master")} of ${cluster} go down at once, so Mesos loses its majority` +
+      `${down.some(isWiped) ? " and its data" : ""}; change at most ${bearable(masters.length)} at a time`
+    );
+  });
+}
+
+/** Leaves out resources that belong to no cluster. */
+function ours({ address, before, after = before ?? {} }: Change, effect: Effect): Machine[] {
+  const tag = (name: string) =>
+    tagOf({ tags: after.tags }, name) ?? blocksOf(after.tag).find(({ key }) => key === name)?.value;
+  const [cluster, name] = [tag(CLUSTER_TAG), String(tag("Name"))];
+  if (typeof cluster !== "string" || !name.startsWith(`${cluster}-`)) return [];
+  const part = name.slice(cluster.length + 1);
+  const roles = isCombined(before ?? after) && { runsTasks: true };
+  return /^(?:master|agent)-/.test(part)
+    ? [{ name: part, cluster, ...effect, ...roles, addresses: [address] }]
+    : [];
+}
+
+function instanceEffect(change: Change): Effect {
+  const { action, before = {}, after = {} } = change;
+  const [old, type] = [before, after].map(({ instance_type }) => String(instance_type ?? "unknown type"));
+  const types = old === type ? `${type}` : `from ${old} to ${type}`;
+  switch (action) {
+    case "create":
+      return { action, detail: `${type}` };
+    case "replace":
+      return { action, detail: [types, ...whyReplaced(change)].join("; ") };
+    case "destroy":
+      return { action: "remove", detail: `${old}` };
+    case "update":
+      // The type of an instance can change only while it is stopped.
+      if (old !== type) return { action: "resize", detail: `${types}; stopped meanwhile` };
+      return { action, detail: `${changedAttributes(before, after)}; keeps running` };
+    default:
+      return { detail: "" };
+  }
+}
+
+function groupEffect(change: Change): Effect {
+  const { action, before = {}, after = {} } = change;
+  const [old, size] = [before, after].map(({ min_size, max_size }) => `${min_size} to ${max_size} machines`);
+  switch (action) {
+    case "create":
+      return { action, detail: `${size}, scaled by AWS` };
+    case "replace":
+      return { action, detail: [`${size}, scaled by AWS`, ...whyReplaced(change)].join("; ") };
+    case "destroy":
+      return { action: "remove", detail: `${old}, scaled by AWS` };
+    case "update":
+      if (old !== size) return { action, detail: `${size}, before ${old}` };
+      return { action, detail: `${changedAttributes(before, after)}; applies to new machines only` };
+    default:
+      return { detail: "" };
+  }
+}
+
+function whyReplaced(change: Change): string[] {
+  const {
+    action_reason: reason,
+    change: { replace_paths: paths = [] },
+  } = change.planned;
+  if (isTainted(change)) return ["its creation did not finish, or it was tainted by hand"];
+  if (reason === "replace_by_request") return ["as requested"];
+  const names = new Set(paths.map(([name]) => String(name)));
+  return names.size === 0 ? [] : [attributesText([...names], change.before ?? {}, change.after ?? {})];
+}
+
+function changedAttributes(before: Values, after: Values): string {
+  const differs = (name: string) =>
+    name !== "tags_all" && JSON.stringify(before[name]) !== JSON.stringify(after[name]);
+  return attributesText(Object.keys(after).filter(differs), before, after) || "new settings";
+}
+
+/** Shows the old and the new value of each attribute, if both are single words. That leaves out sensitive ones, and all of the user-data. */
+function attributesText(names: readonly string[], before: Values, after: Values): string {
+  const isWord = (value: unknown) =>
+    typeof value !== "object" && value !== undefined && /^[\w.:/-]{1,39}$/.test(String(value));
+  const text = (name: string) =>
+    !name.startsWith("user_data") && isWord(before[name]) && isWord(after[name])
+      ? `${name} from ${before[name]} to ${after[name]}`
+      : `new ${name}`;
+  return names.map(text).join(", ");
+}

@@ -1,0 +1,74 @@
+import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { mastersOf } from "../../../client/cluster/launcher";
+import type { LauncherError } from "../../../client/cluster/launcher/session";
+import { type ClusterOutput, ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
+import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
+import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import { type Change, changesOf, uploadsAmendments, stopsTasks, triggersOf } from "./changes";
+import { agreed, type Answers, type Declarations } from "./declarations";
+import { changedTriggers, stoppedBy } from "./tasks";
+
+/** Asks the masters of each cluster on which a plan changes services or jobs. It changes nothing there, and never fails. */
+export async function askMasters(planned: PlannedStack, ask = askCluster): Promise<Answers> {
+  const answers = clustersToAsk(planned).map(
+    async (output) => [output.name, await ask(output, planned.folder)] as const,
+  );
+  return new Map(await Promise.all(answers));
+}
+
+/** The services and jobs of the cluster in an output; undefined if its masters cannot be asked. */
+export async function askCluster(output: ClusterOutput, folder: string): Promise<Declarations | undefined> {
+  try {
+    return await declarationsOn(await withKeyAgents(clusterOf(output, folder)));
+  } catch {
+    return undefined;
+  }
+}
+
+/** The services and jobs of a cluster; undefined unless at least half of its masters answer. */
+export async function declarationsOn(cluster: DeployedCluster): Promise<Declarations | undefined> {
+  const answers = await mastersOf(cluster).each("declarations", {});
+  // A cluster without tasks has no launcher.
+  const isEmpty = (error?: LauncherError) => error?.code === "no-launcher" && cluster.migration !== "due";
+  return agreed(answers.map(({ result, error }) => (isEmpty(error) ? [] : result)));
+}
+
+/** The clusters as the last deploy has left them. One that a stack imports for the first time may have tasks of other stacks. */
+export function clustersToAsk({ plan = {}, template }: PlannedStack): ClusterOutput[] {
+  const changes = changesOf(plan, template);
+  const imported = clusterSummaries(template).flatMap(([, one]) => (one.isImported ? one.name : []));
+  const outputs = Object.entries(plan.output_changes ?? {}).flatMap(([name, change]) => {
+    const isKnown = !/true/.test(JSON.stringify(change.after_unknown ?? false));
+    const [before] = change.before ? ownOutputs({ [name]: { value: change.before } }) : [];
+    const [after] = change.after && isKnown ? ownOutputs({ [name]: { value: change.after } }) : [];
+    if (after === undefined) return before ?? [];
+    if (before === undefined && imported.includes(after.name ?? "")) return after;
+    return hasNewMasters(before, after, changes) ? after : (before ?? []);
+  });
+  return outputs.filter(({ name }) => {
+    const own = changes.filter(({ cluster }) => cluster === name);
+    return own.some(stopsTasks) && own.some(concernsTasks);
+  });
+}
+
+/** Whether other masters are set up already. `recover` applies only that part first, which does not write the outputs. */
+function hasNewMasters(
+  before: ClusterOutput | undefined,
+  after: ClusterOutput,
+  changes: readonly Change[],
+): boolean {
+  const launchers = changes.filter((one) => one.cluster === after.name && "master_url" in triggersOf(one)[1]);
+  return (
+    launchers.length > 0 &&
+    launchers.every(({ action }) => action === undefined) &&
+    !before?.masters.some((old) => after.masters.some((one) => one.instance_id === old.instance_id))
+  );
+}
+
+function concernsTasks(change: Change): boolean {
+  if (change.action === undefined) return false;
+  if (stoppedBy(change) !== undefined) return change.action === "destroy";
+  if (uploadsAmendments(change)) return changedTriggers(change).includes("amendments");
+  return triggersOf(change).some((side) => "repair" in side || "policies" in side);
+}

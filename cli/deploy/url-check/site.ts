@@ -1,0 +1,42 @@
+import type { KnownRoute } from "../../../client/cluster/urls";
+
+/** A route to check. `hasCertificate` is also true while its certificate is on order. */
+export interface CheckedRoute extends KnownRoute {
+  readonly cidrs?: readonly string[];
+}
+
+/** A cluster as visitors should see it. */
+export interface Site {
+  readonly routes: readonly CheckedRoute[];
+  /** URLs of its load balancers, or else of its agents. */
+  readonly fronts: readonly string[];
+  /** Those of internal load balancers. */
+  readonly internalFronts?: readonly string[];
+  /** Whether this computer must reach those too. Otherwise it only gets a hint if it cannot. */
+  readonly needsInternal?: boolean;
+  /** Whether something answers there even without routes. */
+  readonly hasFront?: boolean;
+  /** Addresses or names of all its agents. */
+  readonly agents: readonly string[];
+  /** Whether the stack itself opens the provider's firewall. */
+  readonly isOnAws: boolean;
+  /** Its `router.cidrs`, if they are known. */
+  readonly cidrs?: readonly string[];
+  /** Set while the page of a task that has ports 80 and 443 itself is checked. `cidrs` are then those of its port. */
+  readonly proxy?: string;
+  /** The masters' reasons why host names have no certificate. */
+  readonly uncertified: ReadonlyMap<string, string>;
+  /** Asks a machine for the IPv4 address from which this computer connects. */
+  readonly ownAddress: () => Promise<string | undefined>;
+}
+
+/** One URL of a site. */
+export interface Page {
+  readonly url: string;
+  readonly route?: CheckedRoute;
+}
+
+/** Whether these networks are known to keep some visitors out. */
+export function isLimited(cidrs?: readonly string[]): cidrs is readonly string[] {
+  return cidrs !== undefined && !cidrs.includes("0.0.0.0/0");
+}

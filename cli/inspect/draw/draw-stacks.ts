@@ -1,0 +1,87 @@
+import { referenceOf, resourcesOf, type Template } from "../../../client/stacks/template";
+import { plural } from "../../../client/terminal/plural";
+import { type Cluster, clustersOf, type Stack } from "../clusters";
+import { clustersWith } from "../reach";
+import { clusterArrows, clusterBoxes } from "./cluster-boxes";
+import { connectionsOf, openPortsOf, outboundOf } from "./connections";
+import type { Arrow, Box, Drawing } from "./drawing";
+import { focusOn } from "./focus";
+import { joinStacks } from "./join-stacks";
+import { knownHosts, nameOf, type Place, placesOf } from "./places";
+
+/**
+ * Draws the networks, machines, tasks and connections of synthesized stacks.
+ *
+ * @param task leaves out the tasks that are not connected with this one
+ * @throws Error if there is no such task
+ */
+export function drawStacks(stacks: readonly Stack[], task?: string): Drawing {
+  const all = clustersOf(stacks);
+  if (task !== undefined) clustersWith(all, [task]);
+  const clusters = all.map((cluster) => (task === undefined ? cluster : focusOn(cluster, task)));
+  const template = joinStacks(stacks);
+  const known = knownHosts(template);
+  const places = placesOf(template, known, clusters);
+  const connections = [connectionsOf(known, places), outboundOf(known, places), ...clusters.map(openPortsOf)];
+  const outsiders = new Map(connections.flatMap((one) => one.outsiders).map((box) => [box.id, box]));
+  const arrows = connections.flatMap((one) => one.arrows);
+  const isConnected = ({ boxId }: Place) => arrows.some(({ from, to }) => [from, to].includes(boxId));
+  const away = clusters.filter((cluster) => !places.some((place) => place.cluster === cluster));
+  const strangers = places.filter((place) => place.vpc === undefined && isConnected(place));
+  const nets = vpcsOf(template, places).map((vpc) => vpcParts(template, vpc, places, clusters));
+  return {
+    boxes: [
+      ...outsiders.values(),
+      ...strangers.flatMap(({ box }) => box ?? []),
+      ...nets.map(({ box }) => box),
+      ...away.map(frameOf),
+    ],
+    arrows: [...arrows, ...clusters.flatMap(clusterArrows), ...nets.flatMap((net) => net.arrows)],
+  };
+}
+
+/** References to all VPCs that are made or used. */
+function vpcsOf(template: Template, places: readonly Place[]): string[] {
+  const made = resourcesOf(template, "aws_vpc").map(({ address }) => address);
+  return [...new Set([...made, ...places.flatMap(({ vpc }) => vpc ?? [])])];
+}
+
+function vpcParts(template: Template, vpc: string, places: readonly Place[], clusters: readonly Cluster[]) {
+  const here = places.filter((place) => place.vpc === vpc);
+  const inside = clusters.filter((cluster) => here.some((place) => place.cluster === cluster));
+  const gateways = natGateways(template, vpc);
+  const gateway = { id: `NAT of ${vpc}`, lines: [plural(gateways, "NAT gateway")] };
+  const users = here.filter(({ cluster, isPrivate }) => cluster !== undefined && isPrivate);
+  const arrows: Arrow[] = users.map(({ boxId }) => ({ from: boxId, to: gateway.id, label: "downloads" }));
+  const box: Box = {
+    id: vpc,
+    lines: [vpcName(template, vpc)],
+    inner: [
+      ...here.flatMap(({ box: own }) => own ?? []),
+      ...(inside.length === 1 ? inside.flatMap(clusterBoxes) : inside.map(frameOf)),
+      ...(gateways > 0 ? [gateway] : []),
+    ],
+  };
+  return { box, arrows: gateways > 0 ? arrows : [] };
+}
+
+function frameOf(cluster: Cluster): Box {
+  return { id: cluster.path, lines: [`cluster ${cluster.name}`], inner: clusterBoxes(cluster) };
+}
+
+function vpcName(template: Template, vpc: string): string {
+  const made = resourcesOf(template, "aws_vpc").find(({ address }) => address === vpc);
+  if (made !== undefined) {
+    const name = nameOf(made);
+    return `${/vpc/i.test(name) ? "" : "VPC "}${name}, ${String(made.args.cidr_block)}`;
+  }
+  return vpc.startsWith("vpc-") ? `VPC ${vpc}` : `${vpc === "default" ? "default" : "existing"} VPC`;
+}
+
+function natGateways(template: Template, vpc: string): number {
+  const subnets = resourcesOf(template, "aws_subnet").filter(({ args }) => referenceOf(args.vpc_id) === vpc);
+  const addresses = subnets.map(({ address }) => address);
+  return resourcesOf(template, "aws_nat_gateway").filter(({ args }) =>
+    addresses.includes(referenceOf(args.subnet_id)),
+  ).length;
+}

@@ -1,0 +1,164 @@
+import { join } from "node:path";
+import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
+import { listOf, resourcesOf, type Template } from "../../client/stacks/template";
+import { userDataFiles } from "../../client/stacks/user-data";
+import { UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
+
+/** Where Packer makes an image. */
+export interface ImagePlace {
+  /**
+   * AWS region.
+   *
+   * @default - that of your AWS profile
+   */
+  readonly region?: string;
+  /**
+   * Subnet of the machine that becomes the image. Packer must reach a public address in it.
+   *
+   * @default - one of the default VPC
+   */
+  readonly subnet?: string;
+}
+
+/** Everything Packer needs to make an image. */
+export interface ImageParts {
+  /** Template for Packer, in its JSON form. */
+  readonly template: object;
+  /** User-data of the machine. */
+  readonly userData: Buffer;
+  /** User that logs in to machines of the image. */
+  readonly sshUser: string;
+}
+
+/** Files beside the template, by the names that it uses. */
+export const USER_DATA_FILE = "user-data";
+export const MANIFEST_FILE = "manifest.json";
+
+/** Script that turns the machine into an image. */
+const SCRIPT = join(__dirname, "prepare-image");
+
+/**
+ * Describes an image for the masters and agents of a stack: the stack's own base image, plus all programs.
+ *
+ * @param template the synthesized stack
+ * @param name of the image
+ * @throws Error if the stack has no master, or its `artifactFolder` is missing or damaged
+ */
+export function imageParts(template: Template, name: string, place: ImagePlace): ImageParts {
+  const master = masterOf(template);
+  const sshUser = sshUserOf(template);
+  const source = {
+    ami_name: name,
+    ami_description: "Node of a Mesos cluster, with all programs",
+    ...baseImage(template, master.ami),
+    ...(place.region !== undefined && { region: place.region }),
+    ...(place.subnet !== undefined && { subnet_id: place.subnet, associate_public_ip_address: true }),
+    instance_type: "t3.large",
+    imds_support: "v2.0",
+    metadata_options: { http_endpoint: "enabled", http_tokens: "required", http_put_response_hop_limit: 1 },
+    ssh_username: sshUser,
+    temporary_key_pair_type: "ed25519",
+    temporary_security_group_source_public_ip: true,
+    user_data_file: USER_DATA_FILE,
+    run_tags: { Name: name },
+    tags: { Name: name },
+  };
+  return {
+    sshUser,
+    userData: master.userData,
+    template: {
+      packer: {
+        required_plugins: { amazon: { source: "github.com/hashicorp/amazon", version: ">= 1.3.0" } },
+      },
+      source: { "amazon-ebs": { node: source } },
+      build: {
+        sources: ["source.amazon-ebs.node"],
+        provisioner: [
+          ...artifactUpload(template),
+          // the script removes itself: nobody can log in after it
+          { shell: { script: SCRIPT, execute_command: "sudo bash {{.Path}}", skip_clean: true } },
+        ],
+        "post-processor": { manifest: { output: MANIFEST_FILE } },
+      },
+    },
+  };
+}
+
+/**
+ * The first master of a stack.
+ *
+ * @throws Error if it has none
+ */
+export function masterOf(template: Template): {
+  readonly address: string;
+  readonly ami: string;
+  readonly userData: Buffer;
+} {
+  for (const { address, args } of resourcesOf(template, "aws_instance")) {
+    const [text] = /[A-Za-z0-9+/=]{200,}/.exec(String(args.user_data_base64)) ?? [""];
+    const settings = userDataFiles(text).find(({ path }) => path === NODE_ENV_PATH);
+    if (settings?.content.includes('NODE_ROLE="master"') === true)
+      return { address, ami: String(args.ami), userData: Buffer.from(text, "base64") };
+  }
+  throw new Error(
+    "the stack must have a MesosCluster, got no master; name the folder of the stack that has it",
+  );
+}
+
+/** The user with which Terraform logs in to the machines. */
+function sshUserOf(template: Template): string {
+  for (const { args } of resourcesOf(template, "null_resource")) {
+    for (const provisioner of listOf(args.provisioner) as Provisioner[]) {
+      const user = provisioner.file?.connection?.user;
+      if (user !== undefined) return user;
+    }
+  }
+  return "ubuntu";
+}
+
+/** The steps with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
+function artifactUpload(template: Template): object[] {
+  const checks = resourcesOf(template, "terraform_data").map(({ args }) => args.lifecycle);
+  if (JSON.stringify(checks).includes(UNUSABLE_FOLDER)) throw new Error(UNUSABLE_FOLDER);
+  for (const { args } of resourcesOf(template, "null_resource")) {
+    const steps = listOf(args.provisioner) as Provisioner[];
+    const last = steps.findIndex((step) =>
+      step["remote-exec"]?.inline.includes(
+        "sudo mv /var/lib/cdktf-mesos/saved.new /var/lib/cdktf-mesos/saved",
+      ),
+    );
+    if (last < 0) continue;
+    return steps.slice(0, last + 1).flatMap(({ file, "remote-exec": shell }): object[] => {
+      if (file) return [{ file: { source: file.source, destination: file.destination } }];
+      return shell ? [{ shell: { inline: shell.inline } }] : [];
+    });
+  }
+  return [];
+}
+
+interface Provisioner {
+  readonly "remote-exec"?: { readonly inline: readonly string[] };
+  readonly file?: {
+    readonly source?: string;
+    readonly destination: string;
+    readonly connection?: { readonly user?: string };
+  };
+}
+
+/** The image that the stack uses: its id, or how the stack finds it. */
+function baseImage({ data = {} }: Template, ami: string): object {
+  if (ami.startsWith("ami-")) return { source_ami: ami };
+  const [, id = ""] = /^\$\{data\.aws_ami\.([\w-]+)\.id\}$/.exec(ami) ?? [];
+  const search = data.aws_ami?.[id];
+  if (search === undefined)
+    throw new Error(`the masters' image must be an id or a search, got ${JSON.stringify(ami)}`);
+  const filters = listOf(search.filter) as { readonly name: string; readonly values: readonly string[] }[];
+  return {
+    source_ami_filter: {
+      filters: Object.fromEntries(filters.map(({ name, values }) => [name, values.join(",")])),
+      // accounts of the publisher, one for each partition of AWS
+      owners: JSON.stringify(search.owners).match(/\b\d{12}\b/g) ?? [],
+      most_recent: true,
+    },
+  };
+}

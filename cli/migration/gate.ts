@@ -1,0 +1,66 @@
+/** The commands' side of the gate in `lib/mesos/workloads/deployment/format-gate.ts`. */
+import {
+  FORMAT,
+  MIGRATION_VARIABLE,
+  type MigrationPhase,
+  NEW_CLUSTER_MARK,
+} from "../../lib/contracts/format";
+import { metadataOf } from "../../client/stacks/resource-metadata";
+import type { Template } from "../../client/stacks/template";
+import type { StackRunner } from "../../client/terraform/stack-runner";
+
+/** The gate of one cluster in a stack. */
+export interface Gate {
+  readonly cluster: string;
+  /** Its address in Terraform. */
+  readonly address: string;
+  /** The address of a resource that the stack has in every format. */
+  readonly oldest: string;
+}
+
+/** A state, as `terraform state pull` prints it. */
+export interface StoredState {
+  readonly lineage?: string;
+  readonly outputs?: Readonly<Record<string, unknown>>;
+  readonly resources?: readonly {
+    readonly module?: string;
+    readonly type: string;
+    readonly name: string;
+    readonly instances: readonly { readonly attributes?: Readonly<Record<string, unknown>> }[];
+  }[];
+}
+
+/** The gates that a synthesized stack declares. */
+export function gatesOf(template: Template): Gate[] {
+  return [...metadataOf(template)].flatMap(([address, { formatOf }]) =>
+    formatOf ? { cluster: formatOf.cluster, address, oldest: `terraform_data.${formatOf.oldest}` } : [],
+  );
+}
+
+/** The gates that would refuse a plan with this state, because their cluster is in an older format. */
+export function closedGates(template: Template, { resources = [] }: StoredState): Gate[] {
+  const stored = (address: string) =>
+    resources.find(({ module, type, name }) => !module && `${type}.${name}` === address)?.instances[0]
+      ?.attributes;
+  // Terraform stores a value of any type as an object with the value and its type.
+  const valueOf = (attribute: unknown) => (attribute as { value?: unknown } | null | undefined)?.value;
+  return gatesOf(template).filter(({ address, oldest }) => {
+    const [gate, mark] = [stored(address), stored(oldest)];
+    if (gate !== undefined) return Number(valueOf(gate.input)) < FORMAT;
+    return mark !== undefined && valueOf(mark.triggers_replace) !== NEW_CLUSTER_MARK;
+  });
+}
+
+/**
+ * Reads the state of a stack from its backend, without the providers.
+ *
+ * @throws TerraformFailure
+ */
+export async function storedState(runner: StackRunner): Promise<StoredState> {
+  return JSON.parse((await runner.read("state", "pull")).join("\n") || "{}") as StoredState;
+}
+
+/** A runner whose plans pass the gates. With `done`, a plan without targets that replaces the gates records the format. */
+export function throughGates(runner: StackRunner, phase: MigrationPhase): StackRunner {
+  return runner.withEnvironment({ [`TF_VAR_${MIGRATION_VARIABLE}`]: phase });
+}

@@ -1,0 +1,76 @@
+/** Finds the stacks that are in an earlier format, and lets Terraform plan them. It changes nothing. */
+import { dataRecords } from "../deploy/kept-data";
+import type { Session } from "../deploy/session";
+import { COMMAND } from "../../client/terminal/command-name";
+import { progress } from "../../client/terminal/print";
+import { shellWord } from "../../client/terminal/shell-word";
+import { TerraformFailure } from "../../client/terraform/run-terraform";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import { closedGates, type Gate, gatesOf, storedState, throughGates } from "./gate";
+import type { OldStack } from "./plan";
+
+/** An old stack in a session. */
+export interface FoundStack {
+  readonly stack: OldStack;
+  readonly runner: StackRunner;
+  readonly gates: readonly Gate[];
+  /** Absent if it reads outputs that another stack gets only with its migration. */
+  readonly planned?: PlannedStack;
+}
+
+/**
+ * The old ones among the stacks that the command line chooses, in the order of their dependencies.
+ *
+ * @throws Error if a stack that is left out shares a cluster with them; TerraformFailure if a plan is refused
+ */
+export async function findOldStacks(session: Session): Promise<FoundStack[]> {
+  const chosen = await oldAmong(session.chosen.map(session.runnerOf));
+  const clusters = chosen.flatMap(({ gates }) => gates.map(({ cluster }) => cluster));
+  const others = session.all
+    .filter((stack) => !session.chosen.some(({ name }) => name === stack.name))
+    .map(session.runnerOf)
+    .filter(({ template }) => gatesOf(template).some(({ cluster }) => clusters.includes(cluster)));
+  const missing = await oldAmong(others);
+  if (missing.length > 0) {
+    const names = [...chosen, ...missing].map(({ stack }) => shellWord(stack.name)).join(" ");
+    throw new Error(`the stacks of a cluster are migrated together; run: npx ${COMMAND} deploy ${names}`);
+  }
+  const found: FoundStack[] = [];
+  for (const one of chosen) found.push({ ...one, planned: await plan(one.runner, session, found) });
+  return found;
+}
+
+async function oldAmong(runners: readonly StackRunner[]): Promise<FoundStack[]> {
+  const found: FoundStack[] = [];
+  for (const runner of runners.filter(({ template }) => gatesOf(template).length > 0)) {
+    const { name, folder, template } = runner;
+    const state = await storedState(runner);
+    const gates = closedGates(template, state);
+    if (gates.length > 0) found.push({ stack: { name, folder, template, state }, runner, gates });
+  }
+  return found;
+}
+
+async function plan(
+  closed: StackRunner,
+  { stop }: Session,
+  earlier: readonly FoundStack[],
+): Promise<PlannedStack | undefined> {
+  const runner = throughGates(closed, "running");
+  const [secret] = runner.decomposedSecrets;
+  if (secret !== undefined)
+    throw new Error(
+      `the variable ${secret} has decomposed letters, which tasks now get unchanged. Your databases and backups know it in ` +
+        "Unicode's composed form (NFC), so write it in that form",
+    );
+  progress(`${runner.name}: planning its migration`);
+  try {
+    return await runner.plan(false, stop.signal, [], dataRecords(runner.template));
+  } catch (error) {
+    if (earlier.length > 0 && error instanceof TerraformFailure && /remote[_ ]state/.test(error.message))
+      return undefined;
+    throw error;
+  } finally {
+    runner.discardPlan();
+  }
+}

@@ -1,0 +1,62 @@
+/** Runs the scripts in `bin` and other commands on machines, as root. */
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { onHost } from "../../client/cluster/ssh/run";
+import { feed, startScript } from "../../client/cluster/ssh/stream";
+import { progress } from "../../client/terminal/print";
+import { shellWord } from "../../client/terminal/shell-word";
+
+const REMINDER_SEC = 30;
+
+/**
+ * @returns the script's output
+ * @throws Error with its error output
+ */
+export function runScript(
+  cluster: DeployedCluster,
+  host: string,
+  [name = "", ...args]: readonly string[],
+  input = "",
+): Promise<string> {
+  const script = startScript(cluster, host, join(__dirname, "bin", name), ...args);
+  return feed(Readable.from(input === "" ? [] : [Buffer.from(input)]), script);
+}
+
+/**
+ * Runs a line of bash.
+ *
+ * @throws Error with the end of its output
+ */
+export async function runAsRoot(
+  cluster: DeployedCluster,
+  host: string,
+  line: string,
+  input?: string,
+): Promise<void> {
+  const command = `sudo bash -euo pipefail -c ${shellWord(line)}`;
+  const { status, stdout, stderr } = await onHost(cluster, host, command, { input });
+  if (status !== 0)
+    throw new Error(`${host}: ${`${stdout}${stderr}`.trim().split("\n").slice(-15).join("\n")}`);
+}
+
+/** Does some work on several hosts at once, and waits for all, also if one fails. */
+export async function onAll(
+  hosts: readonly string[],
+  work: (host: string) => Promise<unknown>,
+): Promise<void> {
+  const results = await Promise.allSettled(hosts.map(work));
+  const errors = results.flatMap((one) => (one.status === "rejected" ? (one.reason as Error).message : []));
+  if (errors.length > 0) throw new Error(errors.join("\n"));
+}
+
+/** Announces some work, and reminds of it while it lasts. */
+export async function announced<T>(text: string, work: () => Promise<T>): Promise<T> {
+  progress(text);
+  let seconds = 0;
+  const reminder = setInterval(
+    () => progress(`${text} (${(seconds += REMINDER_SEC)} s)`),
+    REMINDER_SEC * 1000,
+  );
+  return work().finally(() => clearInterval(reminder));
+}

@@ -1,0 +1,155 @@
+/** The migration's work with Terraform on a stack. */
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { withPins } from "../../client/cluster/pins";
+import { keepingCopy } from "../../client/cluster/state-copy";
+import { type ApplyOptions, applyPlan, confirm } from "../deploy/apply";
+import { dataRecords } from "../deploy/kept-data";
+import type { Session } from "../deploy/session";
+import { resourcesOf } from "../deploy/unfinished-moves";
+import { print, progress } from "../../client/terminal/print";
+import type { Plan } from "../../client/terraform/plan";
+import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import type { Pair } from "./differences";
+import { gatesOf, storedState, throughGates } from "./gate";
+import { deletedBy, otherLines } from "./other-edits";
+import type { ClusterPlan, OldStack } from "./plan";
+import {
+  besideTasks,
+  newImages,
+  setUpScripts,
+  withoutRepeats,
+  withRenewedMachines,
+  withUnstarted,
+} from "./stack-parts";
+import { instancesIn } from "./state";
+import type { StackWork } from "./steps";
+import { Builder } from "../../client/cluster/steps/builder";
+
+/** Properties for `Stack`. */
+export interface StackProps {
+  readonly session: Session;
+  readonly options: ApplyOptions;
+  readonly runner: StackRunner;
+  readonly stack: OldStack;
+  /** The plan that was shown, if the stack could be planned before the others. */
+  readonly shown?: Plan;
+  /** Called with each line of an apply. */
+  readonly hear: (line: string) => void;
+}
+
+export class Stack implements StackWork {
+  /** The stack with the plan that has started its tasks in this run. */
+  public deployed?: PlannedStack;
+  private readonly runner: StackRunner;
+  private readonly signal: AbortSignal;
+
+  constructor(private readonly props: StackProps) {
+    this.runner = throughGates(props.runner, "running");
+    this.signal = props.session.stop.signal;
+  }
+
+  /** Builds the images that these clusters lack, on this computer only. */
+  public async tryBuilds(plans: readonly ClusterPlan[]): Promise<void> {
+    const { template, folder } = this.runner;
+    const builds = newImages(template, plans);
+    try {
+      for (const build of builds)
+        await Builder.choose().try({ ...build, files: path.join(folder, build.files) });
+    } catch (error) {
+      throw new Error(
+        `${(error as Error).message}\nan image could not be built, so the cluster was not stopped; fix the build, and deploy again`,
+      );
+    }
+  }
+
+  /** A later run keeps the copy of the first. */
+  public async saveState(): Promise<void> {
+    const { name, state } = this.props.stack;
+    const file = path.join(os.homedir(), ".cdktf-mesos/migrated-states", `${name}-${state.lineage}.tfstate`);
+    if (fs.existsSync(file)) return;
+    await fs.promises.mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
+    await fs.promises.writeFile(`${file}.part`, JSON.stringify(state), { mode: 0o600 });
+    await fs.promises.rename(`${file}.part`, file);
+    progress(`${name}: a copy of the old state is in ${file}; delete it once all works`);
+  }
+
+  /** Unlike `-replace`, this outlasts an interrupted apply. */
+  public async forget(plans: readonly ClusterPlan[]): Promise<void> {
+    const { runner } = this;
+    const state = await storedState(runner);
+    const addresses = setUpScripts(runner.template, plans).filter(
+      (one) => instancesIn(state, one.split(".")[1] ?? "").length > 0,
+    );
+    if (addresses.length === 0) return;
+    await keepingCopy(
+      runner.name,
+      async () => void (await runner.read("state", "rm", "-backup=-", ...addresses)),
+    );
+  }
+
+  /** AWS starts the machines of a new group with the new scripts. */
+  public async setUp(plans: readonly ClusterPlan[]): Promise<void> {
+    const { runner, signal } = this;
+    const groups = resourcesOf(runner.template)
+      .filter(
+        ({ type, cluster }) => type === "aws_autoscaling_group" && plans.some(({ name }) => name === cluster),
+      )
+      .map(({ address }) => address);
+    progress(`${runner.name}: setting up all but the tasks`);
+    const scope = { targets: besideTasks(runner.template, this.props.shown), replaced: groups };
+    await this.apply(runner.planVariant(withRenewedMachines(runner.template, plans), scope, signal));
+  }
+
+  public async install(plans: readonly ClusterPlan[], services: readonly Pair[]): Promise<void> {
+    const { runner, signal } = this;
+    const targets = services.map(({ now }) => now.address);
+    progress(`${runner.name}: installing the steps that have completed`);
+    await this.apply(
+      runner.planVariant(withUnstarted(runner.template, services), { targets }, signal),
+      plans,
+    );
+  }
+
+  /** A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
+  public async deploy(plans: readonly ClusterPlan[]): Promise<void> {
+    const { runner, signal } = this;
+    const replaced = dataRecords(runner.template);
+    progress(`${runner.name}: starting the tasks`);
+    const planning = runner.planVariant(withoutRepeats(runner.template, plans), { replaced }, signal);
+    await this.apply(planning, plans);
+    this.deployed = await planning;
+  }
+
+  public async recordFormat(): Promise<void> {
+    const runner = throughGates(this.props.runner, "done");
+    const gates = gatesOf(runner.template).map(({ address }) => address);
+    progress(`${runner.name}: recording the format`);
+    await this.apply(runner.plan(false, this.signal, [], gates), [], runner);
+  }
+
+  /** @param plans those whose tasks keep the digests of their images */
+  private async apply(
+    planning: Promise<PlannedStack>,
+    plans: readonly ClusterPlan[] = [],
+    runner = this.runner,
+  ): Promise<void> {
+    const { session, options, hear } = this.props;
+    const pins = plans.flatMap(({ facts }) =>
+      facts.tasks.flatMap(({ name, pin }) => (pin ? { name, ...pin } : [])),
+    );
+    try {
+      const planned = await planning;
+      this.signal.throwIfAborted();
+      if (deletedBy(planned.plan).some((address) => !deletedBy(this.props.shown).includes(address))) {
+        otherLines(planned).forEach(print);
+        await confirm("The plan of the migration did not show all of this. Go on?", options, this.signal);
+      }
+      if (planned.plan !== undefined)
+        await withPins(pins, () => applyPlan(session, runner, planned, options, hear));
+    } finally {
+      runner.discardPlan();
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { addToCache, hashSources, takeCached } from "./package-cache";
+import { readJson } from "./json-file";
+import { runStep } from "./run-step";
+import { addCommands, COMMAND_FOLDERS, DOCUMENTS, stageLibrary } from "./stage";
+
+/** The source of the library and the tools. */
+export interface Origin {
+  /** Folder of the library: a clone of the repository, or an installed package. */
+  readonly library: string;
+  readonly isClone: boolean;
+}
+
+/** All that the package of a clone is made from. The lock file stands for the versions of the compilers. */
+const SOURCES = [
+  "lib",
+  "machines",
+  ...COMMAND_FOLDERS,
+  "package.json",
+  "package-lock.json",
+  "tsconfig.json",
+  ...DOCUMENTS,
+];
+
+/** Folder of a project with the package. */
+export const VENDOR = "vendor";
+
+/** Finds the library that belongs to these tools. */
+export function findOrigin(): Origin {
+  const library = path.join(__dirname, "../..");
+  return { library, isClone: fs.existsSync(path.join(library, "lib/index.ts")) };
+}
+
+/**
+ * Packs the library with its commands, so that a project needs neither the clone nor a registry that has them.
+ *
+ * @param folder receives the tarball
+ * @param step announces work that takes long
+ * @returns the path of the tarball
+ */
+export async function packOrigin(
+  { library, isClone }: Origin,
+  folder: string,
+  step: (text: string) => void,
+  signal: AbortSignal,
+): Promise<string> {
+  signal.throwIfAborted();
+  fs.mkdirSync(folder, { recursive: true });
+  const { name, version } = readJson<{ name: string; version: string }>(path.join(library, "package.json"));
+  const tarball = path.join(folder, `${name}-${version}.tgz`);
+  if (isClone) await packClone(library, tarball, step, signal);
+  else await pack(library, folder, signal);
+  return tarball;
+}
+
+/** Compiles and packs a clone, unless the cache has the tarball of the same sources. */
+async function packClone(
+  clone: string,
+  tarball: string,
+  step: (text: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const hash = hashSources(clone, SOURCES);
+  if (takeCached(hash, tarball)) return;
+  step("compiling the library, once for this version");
+  const stage = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
+  try {
+    await pack(await stageClone(clone, stage, signal), path.dirname(tarball), signal);
+  } finally {
+    fs.rmSync(stage, { recursive: true, force: true });
+  }
+  // a file that was saved meanwhile must not be cached under the earlier hash
+  if (hashSources(clone, SOURCES) === hash) addToCache(hash, tarball);
+}
+
+async function pack(source: string, folder: string, signal: AbortSignal): Promise<void> {
+  await runStep(folder, ["npm", "pack", "--json", "--ignore-scripts", source], signal);
+}
+
+/** Prepares the package. jsii would take minutes, and only languages other than TypeScript need what it adds. */
+async function stageClone(clone: string, stage: string, signal: AbortSignal): Promise<string> {
+  const library = path.join(stage, "library");
+  fs.symlinkSync(path.join(clone, "node_modules"), path.join(stage, "node_modules"));
+  stageLibrary(clone, library);
+  const compilerOptions = {
+    noCheck: true,
+    noEmit: false,
+    allowJs: false,
+    declaration: true,
+    types: ["node"],
+  };
+  const config = { extends: path.join(clone, "tsconfig.json"), compilerOptions, include: ["lib"] };
+  fs.writeFileSync(path.join(library, "tsconfig.json"), JSON.stringify(config));
+  await runStep(library, [process.execPath, require.resolve("typescript/bin/tsc")], signal);
+  addCommands(clone, library);
+  return library;
+}

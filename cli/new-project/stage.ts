@@ -1,0 +1,74 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { isStray } from "../../lib/contracts/stray-files";
+import { readJson, type Versions, writeJson } from "./json-file";
+
+/** Documents that are published with the code. */
+export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
+
+/** The folders of the commands, which are published as sources. */
+export const COMMAND_FOLDERS = ["tools", "cli", "client", "simulation"];
+
+/** Keys of package.json that are only for this repository. */
+const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
+
+/** The keys of package.json that differ between the library alone and the package for npm. */
+interface Manifest {
+  readonly bin?: Readonly<Record<string, string>>;
+  readonly dependencies?: Versions;
+  readonly bundleDependencies?: readonly string[];
+}
+
+/**
+ * Copies the published parts of the library into a separate folder, because jsii writes its output next to the sources, and
+ * tsx and jest would run that output instead of the sources.
+ *
+ * @param repository this repository
+ * @param stage the folder; it is deleted first. Compilers find the packages that are not bundled in a `node_modules` above it
+ */
+export function stageLibrary(repository: string, stage: string): void {
+  rmSync(stage, { recursive: true, force: true });
+  mkdirSync(stage, { recursive: true });
+  for (const name of DOCUMENTS) cpSync(join(repository, name), join(stage, name));
+  cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true, filter: isPublished });
+  execFileSync(process.execPath, [join(repository, "machines/bundle.js"), join(stage, "lib/mesos/launcher")]);
+  const manifest = readFileSync(join(repository, "package.json"), "utf8");
+  writeFileSync(join(stage, "package.json"), libraryManifest(manifest));
+  // npm packs a bundled package only from the library's own node_modules, and not through a link.
+  const { bundleDependencies = [] } = JSON.parse(manifest) as Manifest;
+  for (const name of bundleDependencies.map((bundled) => join("node_modules", bundled)))
+    cpSync(join(repository, name), join(stage, name), { recursive: true, dereference: true });
+}
+
+/**
+ * Adds the commands and their dependencies to a compiled library, which makes it the package for npm. The packages for other
+ * languages are made without them.
+ */
+export function addCommands(repository: string, stage: string): void {
+  // npm packs no links, and one script is a link to that of the library.
+  const options = { recursive: true, dereference: true, filter: isPublished };
+  for (const folder of COMMAND_FOLDERS) cpSync(join(repository, folder), join(stage, folder), options);
+  const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
+  const file = join(stage, "package.json");
+  writeJson(file, { ...readJson<object>(file), bin, dependencies });
+}
+
+/**
+ * Returns the package.json of the library alone. jsii accepts only dependencies that are bundled.
+ *
+ * @param text the package.json of the repository
+ */
+export function libraryManifest(text: string): string {
+  const own = JSON.parse(text) as Manifest;
+  const bundled = Object.entries(own.dependencies ?? {}).filter(([name]) =>
+    own.bundleDependencies?.includes(name),
+  );
+  const manifest = { ...own, bin: undefined, dependencies: Object.fromEntries(bundled) };
+  const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
+  return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
+}
+
+function isPublished(source: string): boolean {
+  return basename(source) !== "node_modules" && !isStray(basename(source));
+}

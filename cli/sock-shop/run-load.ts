@@ -1,0 +1,62 @@
+import { plural } from "../../client/terminal/plural";
+import { Customer, type Outcome, type OnOutcome } from "./customer";
+import { failedOf, type LoadResult } from "./report";
+import { VISIT } from "./visit";
+
+/** The load to generate. */
+export interface Load {
+  readonly url: string;
+  /** Number of simultaneous customers. */
+  readonly clients: number;
+  /** Requests per second of all customers together. */
+  readonly rate: number;
+  /** Length of the test in seconds. */
+  readonly duration: number;
+}
+
+/**
+ * Runs a load test against a shop.
+ *
+ * @param print takes a line of progress every second
+ * @param stop ends it early; the result covers the time until then
+ */
+export async function runLoad(
+  { url, clients, rate, duration }: Load,
+  print: (line: string) => void,
+  stop: AbortSignal,
+): Promise<LoadResult> {
+  const latencies: number[] = [];
+  const failures = new Map<string, number>();
+  let orders = 0;
+  const onOutcome: OnOutcome = (step, outcome, latency) => {
+    if (outcome.status !== undefined) latencies.push(latency);
+    const trouble = troubleOf(outcome);
+    if (trouble === "" && step === VISIT.at(-1)) orders++;
+    if (trouble === "") return;
+    const failure = `${step.method} ${step.path} ${trouble}`;
+    failures.set(failure, (failures.get(failure) ?? 0) + 1);
+  };
+  const started = Date.now();
+  const secondsSince = () => (Date.now() - started) / 1000;
+  const progress = setInterval(() => {
+    print(
+      `${secondsSince().toFixed(0)} s: ${plural(latencies.length, "answer")}, ${failedOf({ failures })} failed`,
+    );
+  }, 1000);
+  const end = new AbortController();
+  const finish = () => end.abort();
+  const timer = setTimeout(finish, duration * 1000);
+  stop.addEventListener("abort", finish);
+  const customers = Array.from({ length: clients }, () => new Customer(url, rate / clients, onOutcome));
+  await Promise.all(customers.map((customer) => customer.shop(end.signal)));
+  clearInterval(progress);
+  clearTimeout(timer);
+  return { latencies, failures, orders, seconds: secondsSince() };
+}
+
+/** The reason a request failed; empty if it did not. */
+export function troubleOf({ status, trouble }: Outcome): string {
+  if (status === undefined) return `got no answer (${trouble})`;
+  if (status < 200 || status >= 300) return `answered ${status}`;
+  return trouble === undefined ? "" : `answered ${status} ${trouble}`;
+}

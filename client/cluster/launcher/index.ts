@@ -1,0 +1,70 @@
+/** The launchers of a cluster, as commands use them. */
+import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import { withOldLaunchers } from "../../../cli/migration/old-launcher";
+import { COMMAND } from "../../terminal/command-name";
+import type { DeployedCluster } from "../deployed-cluster";
+import { NotDeployed } from "../not-deployed";
+import { isBlank } from "../ssh/run";
+import { Masters } from "./masters";
+import { overSsh } from "./over-ssh";
+import { LauncherError, type Listeners } from "./session";
+import { overSessions } from "./sessions";
+
+const known = new WeakMap<DeployedCluster, Masters>();
+
+/** All callers share one session with each master. */
+export function mastersOf(cluster: DeployedCluster): Masters {
+  const masters =
+    known.get(cluster) ??
+    new Masters(cluster.masters, withOldLaunchers(cluster, overSessions(overSsh(cluster))));
+  known.set(cluster, masters);
+  return masters;
+}
+
+/**
+ * Asks the first master that answers.
+ *
+ * @throws NotDeployed with the fix, if that master has no launcher
+ * @throws LauncherError
+ */
+export async function askAny<Name extends RequestName>(
+  cluster: DeployedCluster,
+  request: Name,
+  params: ParamsOf<Name>,
+  listeners?: Listeners<Name>,
+): Promise<ResultOf<Name>> {
+  try {
+    return await mastersOf(cluster).any(request, params, listeners);
+  } catch (error) {
+    if (!(error instanceof LauncherError) || error.isMissed) throw error;
+    const { host, code } = error;
+    const message = `no master could be queried: ${error.message}`;
+    if (code !== "no-launcher") throw new LauncherError(host, code, message);
+    const fix = isBlank(cluster, host)
+      ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
+      : cluster.migration
+        ? `to finish the migration, run: npx ${COMMAND} deploy`
+        : "deploy the stack of the services first";
+    throw new NotDeployed(`${message}; ${fix}`);
+  }
+}
+
+/**
+ * The results of all masters that answer.
+ *
+ * @param withoutLauncher the result of a master without one, as in a cluster without tasks
+ * @throws Error if none answers
+ */
+export async function askEach<Name extends "images" | "pins">(
+  cluster: DeployedCluster,
+  request: Name,
+  withoutLauncher: ResultOf<Name>,
+): Promise<ResultOf<Name>[]> {
+  const answers = await mastersOf(cluster).each(request, {} as ParamsOf<Name>);
+  const results = answers.flatMap((one) =>
+    one.error === undefined ? [one.result] : one.error.code === "no-launcher" ? [withoutLauncher] : [],
+  );
+  if (results.length > 0) return results;
+  const errors = answers.map(({ host, error }) => `${host}: ${error?.message}`);
+  throw new Error(`no master could be queried: ${errors.join("; ")}`);
+}

@@ -1,0 +1,69 @@
+/** Runs the step in the environment of a `local-exec` provisioner. `machines/bundle.js` builds it into one file in the stack's folder. */
+import { constants } from "node:os";
+import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/step-format";
+import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
+import { progress } from "../../terminal/print";
+import { checkHostKeys } from "./check-host-keys";
+import { checkPrivateKey } from "./check-private-key";
+import { cleanHost } from "./clean-host";
+import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
+import { DEPLOY_STEPS } from "./deploy";
+import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
+import { leaveMajority, returnToMajority } from "./keep-majority";
+import { markCopy } from "./mark-copy";
+import { onNode } from "./on-node";
+import { removeRouter, restoreCertificates } from "./routers";
+import { uploadFiles } from "./upload-files";
+import { deployImage } from "./deploy-image";
+import { tryBuilds } from "./try-builds";
+
+/** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
+const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise<void> | void } = {
+  ...DEPLOY_STEPS,
+  "check-private-key": checkPrivateKey,
+  "generate-secret": generateSecret,
+  "report-secret": reportSecret,
+  "save-secret": saveSecret,
+  "claim-masters": claimMasters,
+  "compare-passwords": comparePasswords,
+  "keep-secret": keepSecret,
+  "mark-copy": markCopy,
+  "on-node": onNode,
+  "upload-files": uploadFiles,
+  "deploy-image": deployImage,
+  "try-builds": tryBuilds,
+  "leave-majority": leaveMajority,
+  "return-to-majority": returnToMajority,
+  "restore-certificates": restoreCertificates,
+  "remove-router": removeRouter,
+  "clean-host": cleanHost,
+  "check-host-keys": checkHostKeys,
+};
+
+async function main(): Promise<void> {
+  const step = stepIn(process.env, "process");
+  if (step === undefined) throw new Error(`${STEP_VARIABLE} is not set; only Terraform runs this program`);
+  // The input may have secrets, which no other program needs.
+  for (const name of Object.keys(process.env))
+    if (name.startsWith(STEP_VARIABLE)) Reflect.deleteProperty(process.env, name);
+  await STEPS[step.name](step.input as never);
+}
+
+// A signal ends the step after its cleanup, unless the step listens for it too.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+  process.on(
+    signal,
+    () => process.listenerCount(signal) === 1 && process.exit(128 + constants.signals[signal]),
+  );
+// Terraform may be gone before the step has finished.
+for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+
+// Node would exit with 0 if a step waited for something that can no longer happen.
+let hasEnded = false;
+process.once("beforeExit", () => hasEnded || process.exit(1));
+main()
+  .catch(({ message }: Error) => {
+    if (message) progress(message);
+    process.exitCode ||= 1;
+  })
+  .finally(() => (hasEnded = true));

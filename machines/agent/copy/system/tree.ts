@@ -1,0 +1,150 @@
+import * as fs from "fs";
+import { parentOf } from "../../../../lib/contracts/upload-format";
+import { O_PATH } from "../../uploads/system/volume-tree";
+import { type Found, joined, nameOf, namesIn } from "../paths";
+
+const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
+
+/** Files by their plain paths. No link is ever followed. */
+export abstract class Tree {
+  /** The same files, but only those in this folder. They stay within reach if their container ends. */
+  public abstract within(folder: string): Tree;
+
+  /** Opens a regular file for reading. */
+  public abstract open(path: string): number;
+
+  protected abstract inFolder<Result>(path: string, use: (folder: string) => Result): Result;
+
+  /** @param top the outermost folder within reach */
+  constructor(protected readonly top = "") {}
+
+  /** Calls a function with a path for the system, of which only the last name may be a link. */
+  public at<Result>(path: string, use: (file: Buffer) => Result): Result {
+    const [above, name] = path === this.top ? [path, "."] : [parentOf(path), nameOf(path)];
+    return this.inFolder(above, (folder) => use(raw(`${folder}/${name}`)));
+  }
+
+  public stats(path: string): fs.Stats | undefined {
+    return unlessMissing(() => this.at(path, (file) => fs.lstatSync(file)));
+  }
+
+  public type(path: string): Found | undefined {
+    const stats = this.stats(path);
+    return stats && typeOf(stats);
+  }
+
+  public link(path: string): string | undefined {
+    return this.type(path) === "link" ? this.at(path, (file) => fs.readlinkSync(file, "latin1")) : undefined;
+  }
+
+  public names(path: string): string[] {
+    return (
+      unlessMissing(() => this.inFolder(path, (folder) => fs.readdirSync(raw(`${folder}/.`), "latin1"))) ?? []
+    );
+  }
+
+  public withFolder<Result>(path: string, use: (descriptor: number) => Result): Result {
+    return closing(this.at(path, openFolder), use);
+  }
+
+  /** Renames or links. */
+  public between(from: string, to: string, call: (from: Buffer, to: Buffer) => void): void {
+    this.at(from, (one) => this.at(to, (other) => call(one, other)));
+  }
+
+  public remove(path: string): void {
+    const isFolder = this.type(path) === "folder";
+    if (isFolder) for (const name of this.names(path)) this.remove(joined(path, name));
+    unlessMissing(() => this.at(path, isFolder ? fs.rmdirSync : fs.unlinkSync));
+  }
+}
+
+/** A container or a volume. Tasks may swap any folder for a link, so each name is looked up in an open folder, as in `VolumeTree`. */
+export class AgentTree extends Tree {
+  constructor(
+    private readonly descriptor: number,
+    top = "",
+  ) {
+    super(top);
+  }
+
+  public within(folder: string): Tree {
+    return new AgentTree(this.at(folder, openFolder), folder);
+  }
+
+  public open(path: string): number {
+    return closing(
+      this.at(path, (file) => fs.openSync(file, O_PATH | O_NOFOLLOW)),
+      (named) => {
+        if (!fs.fstatSync(named).isFile()) throw new Error("it is no longer a regular file");
+        return fs.openSync(`/proc/self/fd/${named}`, "r");
+      },
+    );
+  }
+
+  protected inFolder<Result>(path: string, use: (folder: string) => Result): Result {
+    let descriptor = openFolder(`/proc/self/fd/${this.descriptor}/.`);
+    for (const name of namesIn(path.slice(this.top.length)))
+      descriptor = closing(descriptor, (above) => openFolder(raw(`/proc/self/fd/${above}/${name}`)));
+    return closing(descriptor, (folder) => use(`/proc/self/fd/${folder}`));
+  }
+}
+
+/** This computer, which may have no /proc. The file system is asked about each folder, as it may take "A" for the link "a". */
+export class LocalTree extends Tree {
+  public within(folder: string): Tree {
+    return new LocalTree(folder);
+  }
+
+  public open(path: string): number {
+    return this.at(path, (file) => fs.openSync(file, O_NOFOLLOW | O_NONBLOCK));
+  }
+
+  protected inFolder<Result>(path: string, use: (folder: string) => Result): Result {
+    for (let folder = path; folder.length > this.top.length; folder = parentOf(folder))
+      if (!fs.lstatSync(raw(`/${folder}`)).isDirectory())
+        throw Object.assign(new Error("not a directory"), { code: "ENOTDIR" });
+    return use(`/${path}`);
+  }
+}
+
+export function typeOf(stats: fs.Stats): Found {
+  if (stats.isSymbolicLink()) return "link";
+  return stats.isDirectory() ? "folder" : stats.isFile() ? "file" : "other";
+}
+
+/** The bytes of a path. */
+export function raw(path: string): Buffer {
+  return Buffer.from(path, "latin1");
+}
+
+export function closing<Result>(descriptor: number, use: (descriptor: number) => Result): Result {
+  try {
+    return use(descriptor);
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
+/** The result of a call, or undefined after an error with one of these codes. */
+export function unless<Result>(codes: readonly string[], call: () => Result): Result | undefined {
+  try {
+    return call();
+  } catch (error) {
+    if (codes.includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
+    throw error;
+  }
+}
+
+export function unlessMissing<Result>(call: () => Result): Result | undefined {
+  return unless(["ENOENT", "ENOTDIR"], call);
+}
+
+/** Words an error of the system, whose own message has a path that the user does not know. */
+export function failure(doing: string, error: unknown): Error {
+  return new Error(`cannot ${doing}: ${(error as Error).message.replace(/^E[A-Z]+: ([^,]+),.*/s, "$1")}`);
+}
+
+function openFolder(path: fs.PathLike): number {
+  return fs.openSync(path, O_DIRECTORY | O_NOFOLLOW);
+}

@@ -1,0 +1,60 @@
+/**
+ * The bundle for our `mesos-containerizer` begins here: `node start.js REAL_PROGRAM ARGUMENT…`, with the arguments that Mesos has given.
+ *
+ * It has none of the task's variables, and reads them from its input. It prepares the container, and writes lines to descriptor 3: the
+ * launch info, and the words of the command that the script then becomes.
+ *
+ * `node start.js fill-volumes REQUEST` is the task that fills volumes.
+ */
+import { readFileSync, writeFileSync } from "fs";
+import { fillVolumes } from "./system/fill-volumes";
+import { FILL_COMMAND, type FillRequest } from "../../../lib/contracts/fill-request";
+import { taskCommand } from "./container-record";
+import { type LaunchInfo, variablesOf } from "./launch-info";
+import { withoutSecrets } from "./secrets";
+import { type Launch, prepareTask } from "./system/prepare-task";
+import { say } from "./system/programs";
+
+const INFO_FLAG = "--launch_info=";
+const ANSWER = 3;
+
+/** The agent passes the launch info of an executor in a variable. */
+function prepareExecutor(own: ReadonlyMap<string, string>): LaunchInfo {
+  const folder = own.get("MESOS_CONTAINERIZER_RUNTIME_DIRECTORY");
+  const [command, file] = [taskCommand(readFileSync(`${folder}/config`)), `${folder}/task-command`];
+  const info = parse(own.get("MESOS_CONTAINERIZER_LAUNCH_INFO") ?? "");
+  if (!variablesOf(command).some(({ type }) => type === "SECRET")) return info;
+  writeFileSync(file, JSON.stringify(command), { mode: 0o600 });
+  return withoutSecrets(info, command, file);
+}
+
+function parse(json: string): LaunchInfo {
+  return JSON.parse(json) as LaunchInfo;
+}
+
+function prepare(words: readonly string[]): Launch {
+  const entries = readFileSync(0, "utf8").matchAll(/([^=\0]+)=([^\0]*)\0/g);
+  const own = new Map([...entries].map(([, name = "", value = ""]) => [name, value]));
+  const given = words.find((word) => word.startsWith(INFO_FLAG));
+  const command = words.filter((word) => word !== given);
+  if (given === undefined) return { info: prepareExecutor(own), command };
+  return prepareTask({ info: parse(given.slice(INFO_FLAG.length)), command }, own);
+}
+
+try {
+  // Each missing file is an error, whose stack would only cost time.
+  Error.stackTraceLimit = 0;
+  process.umask(0o022);
+  const words = process.argv.slice(2);
+  if (words[0] === FILL_COMMAND[1]) process.exit(fillVolumes(JSON.parse(words[1] ?? "") as FillRequest));
+  const { info, command } = prepare(words);
+  if (command.some((word) => !/^.+$/.test(word))) throw new Error("an argument is empty, or has a line end");
+  writeFileSync(ANSWER, [JSON.stringify(info), ...command].join("\n"));
+  process.exit(0);
+} catch (error) {
+  // Its message would quote the text, which may have secrets.
+  say(
+    error instanceof SyntaxError ? "starting the task: its settings are no JSON" : (error as Error).message,
+  );
+  process.exit(1);
+}

@@ -1,0 +1,72 @@
+/** Keeps the folders that an image declares as `VOLUME`. */
+import * as fs from "fs";
+import { posix } from "path";
+import type { ContainerStart, VolumeMount } from "../../../../lib/contracts/container-spec";
+import { type ImageVolumePlan, planImageVolumes, type Site } from "../image-volumes";
+import { copyInto, md5 } from "./filling";
+import { lock, run, say } from "./programs";
+import { attempt, mountPoints, Root } from "./root";
+
+/** Fills the folders that are new. Call it before anything hides the image. @returns also the file that the task must keep locked */
+export function keepImageVolumes(
+  root: Root,
+  spec: ContainerStart,
+  declared: readonly string[],
+): ImageVolumePlan & { readonly lockFile?: string } {
+  const plan = planImageVolumes(spec, declared, siteOf(root));
+  const { store, kept, lost } = plan;
+  for (const path of lost)
+    say(`the image's VOLUME '${path}' is not kept: its data is lost when this task ends`);
+  if (store === undefined || kept.length === 0) return plan;
+
+  const data = new Root(fs.realpathSync(store.folder));
+  // The launcher lets replicas overlap, even with their own lost predecessors.
+  const lockFile = `${posix.dirname(data.folder)}/lock-${md5(store.subPath.replace(/\/$/, ""))}`;
+  const held = fs.openSync(lockFile, "a");
+  if (!lock(held, "--nonblock")) {
+    say("waiting for the end of the task that still uses the image's volumes");
+    lock(held);
+  }
+  for (const { path, resolved } of kept) {
+    const [subPath, mark] = [posix.join(store.subPath, path), markOf(store, path)];
+    if (![mark, subPath].every((one) => fs.existsSync(data.folder + one)))
+      fill(root.folder + resolved, data, { subPath, mark, path });
+  }
+  return { ...plan, lockFile };
+}
+
+/** A folder may have those of inner mounts, so a file marks it as filled. */
+function markOf({ subPath }: VolumeMount, path: string): string {
+  return posix.join(subPath, ".filled", md5(path));
+}
+
+function siteOf(root: Root): Site {
+  return {
+    resolve: (path) => attempt(() => root.resolve(path)),
+    isFile: (path) => root.stat(path)?.isDirectory() === false,
+    isInMount: (path) =>
+      [...mountPoints()].some(
+        (point) => point.startsWith(`${root.folder}/`) && `${root.folder}${path}/`.startsWith(`${point}/`),
+      ),
+    hasData: (folder) => (attempt(() => fs.readdirSync(folder)) ?? []).length > 0,
+    isFilled: (store, path) => fs.existsSync(store.folder + markOf(store, path)),
+  };
+}
+
+function fill(
+  source: string,
+  data: Root,
+  { subPath, mark, path }: Record<"subPath" | "mark" | "path", string>,
+): void {
+  const volume = posix.dirname(data.folder);
+  // The task that fills volumes and backups take this lock too.
+  const held = fs.openSync(volume, "r");
+  lock(held);
+  const folder = data.walk(subPath, "folder", true);
+  const refusal = new Error(`the volume at ${path} has a file or a symbolic link where it needs a folder`);
+  if (folder === undefined) throw refusal;
+  if (fs.existsSync(source)) copyInto(folder, source, volume);
+  if (data.walk(mark, "file", true) === undefined) throw refusal;
+  run(["sync", "--file-system", volume]);
+  fs.closeSync(held);
+}

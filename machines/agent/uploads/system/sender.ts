@@ -1,0 +1,85 @@
+/** The end of an upload that runs where Terraform runs. */
+import { spawnSync } from "child_process";
+import { createHash } from "crypto";
+import * as fs from "fs";
+import { hostname } from "os";
+import { dirname, join } from "path";
+import { pipeline, Readable } from "stream";
+import { promisify } from "util";
+import { createGzip } from "zlib";
+import {
+  lineage,
+  sizeOf,
+  type UploadEntry,
+  type UploadManifest,
+} from "../../../../lib/contracts/upload-format";
+import { shownPath } from "../report";
+import type { Part, Request } from "../request";
+import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
+
+const CHUNK = 1 << 18;
+
+/**
+ * Prints a request. For `send`, it reads the answer to `survey` from its input.
+ *
+ * @param program the file of this program, beside the manifest
+ * @param overwrite paths in the volume in which this computer wins conflicts
+ */
+export async function send(
+  program: string,
+  verb: Request["verb"],
+  overwrite: readonly string[],
+): Promise<void> {
+  const manifest = JSON.parse(
+    fs.readFileSync(join(dirname(program), "manifest.json"), "utf8"),
+  ) as UploadManifest;
+  const { source, ...upload } = manifest;
+  const computer = createHash("sha256").update(`${hostname()} ${source}`).digest("hex").slice(0, 12);
+  const entries = ["preview", "survey", "send"].includes(verb) ? withOrigins(manifest, computer) : [];
+  const parts = verb === "send" ? (JSON.parse(fs.readFileSync(0, "utf8")) as Part[]) : [];
+  const listed = new Map(entries.map(({ path, content }) => [path, content]));
+  if (parts.some(({ path, content }) => sizeOf(content) === undefined || listed.get(path) !== content))
+    throw new Error(`the agent has asked for a file that is no part of ${manifest.name}`);
+  const run = process.env.MESOS_UPLOADS_RUN ?? "";
+  const asEvents = Boolean(process.env[EVENTS_VARIABLE]);
+  const request: Request = { ...upload, verb, run, asEvents, entries, computer, overwrite, parts };
+  process.stdout.write(fs.readFileSync(program));
+  await promisify(pipeline)(
+    Readable.from(body(request, source)),
+    createGzip({ level: 1, chunkSize: CHUNK }),
+    process.stdout,
+  );
+}
+
+/** A file that has grown since the synth, such as a log, is sent as it was then. */
+function* body(request: Request, source: string): Generator<Buffer> {
+  yield Buffer.from(`${JSON.stringify(request)}\n`);
+  for (const { path, content, offset } of request.parts) {
+    const size = sizeOf(content) ?? 0;
+    const file = fs.openSync(source + path.slice(request.root.length), "r");
+    for (let at = offset; at < size;) {
+      const chunk = Buffer.allocUnsafe(Math.min(CHUNK, size - at));
+      const length = fs.readSync(file, chunk, 0, chunk.length, at);
+      if (length === 0)
+        throw new Error(`${shownPath(request, path)} has changed since the synth; deploy again`);
+      at += length;
+      yield chunk.subarray(0, length);
+    }
+    fs.closeSync(file);
+  }
+}
+
+/** Marks the entries that another clone would lack. Without git, those are all that may be data. */
+function withOrigins(
+  { source, root, entries, isWritable }: UploadManifest,
+  origin: string,
+): readonly UploadEntry[] {
+  const git = spawnSync("git", ["-C", source, "ls-files", "-z", "--recurse-submodules"], {
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
+  if (git.status !== 0 && !isWritable) return entries;
+  const files = git.status === 0 ? git.stdout.split("\0") : [];
+  const tracked = new Set(files.flatMap((file) => lineage(`${root}/${file}`)));
+  return entries.map((entry) => (tracked.has(entry.path) ? entry : { ...entry, origin }));
+}

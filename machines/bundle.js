@@ -1,0 +1,170 @@
+// @ts-check
+// Builds each program of machines into one file: `node machines/bundle.js LIB/mesos/launcher` writes the launcher there, and the others
+// to LIB/machine/bundles. It also builds the steps of provisioners. JavaScript, because every program that synthesizes a cluster from a clone loads it.
+const { spawnSync } = require("node:child_process");
+const { createHash } = require("node:crypto");
+const fs = require("node:fs");
+const { tmpdir } = require("node:os");
+const { dirname, join, resolve } = require("node:path");
+
+const REPOSITORY = join(__dirname, "..");
+const SCRIPTS = "lib/mesos/launcher";
+/** The entry points of the programs beside the launcher, by their names. */
+const PROGRAMS = {
+  agent: "machines/agent/main.ts",
+  certificates: "machines/launcher/certificates/main.ts",
+  reboots: "machines/launcher/reboots/main.ts",
+  start: "machines/agent/start/main.ts",
+  registry: "machines/agent/registry/main.ts",
+};
+const SOURCES = ["machines", SCRIPTS, "lib/contracts", "tsconfig.json"];
+const STEP_SOURCES = ["client", "lib/contracts"];
+/** The scripts that the steps run or send, each made of these files. */
+const STEP_SCRIPTS = {
+  "close-logins": ["client/cluster/bin/close-logins"],
+  "keep-state": ["client/cluster/bin/keep-state"],
+  "correct-host": [
+    "cli/migration/bin/prepare-removal",
+    "lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
+    "cli/migration/bin/spare-docker",
+  ],
+};
+const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
+/** Ubuntu 22.04 has this version. */
+const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node12.22" };
+const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node20.9" };
+const KEEP_MS = 24 * 3600 * 1000;
+
+/**
+ * A folder like `lib` with only the bundles and the launcher's scripts. It is built once for each state of the sources.
+ *
+ * @returns {string}
+ */
+function builtFolder() {
+  const cache = cacheFolder();
+  const hash = sourcesHash();
+  const folder = join(cache, hash);
+  if (fs.existsSync(folder)) return folder;
+  removeOld(cache);
+  const draft = fs.mkdtempSync(`${folder}-`);
+  try {
+    const launcher = join(draft, "mesos/launcher");
+    fs.cpSync(join(REPOSITORY, SCRIPTS), launcher, { recursive: true });
+    // In a process of its own, because esbuild leaves a thread and a child behind.
+    const { status, stderr } = spawnSync(process.execPath, [__filename, launcher], { encoding: "utf8" });
+    if (status !== 0) throw new Error(`the launcher cannot be built: ${stderr.trim()}`);
+    // A file that was saved meanwhile must not be cached under the earlier hash.
+    if (sourcesHash() === hash) fs.renameSync(draft, folder);
+  } catch (error) {
+    // Another process may have been quicker.
+    if (!fs.existsSync(folder)) throw error;
+  } finally {
+    fs.rmSync(draft, { recursive: true, force: true });
+  }
+  return builtFolder();
+}
+
+/** @type {string | undefined} */
+let privateCache;
+
+/** The usual place for caches, or a folder for this process alone if the clone is read-only. */
+function cacheFolder() {
+  const shared = join(dirname(ESBUILD_MANIFEST), "../.cache/cdktf-mesos-launcher");
+  try {
+    fs.mkdirSync(shared, { recursive: true });
+    fs.accessSync(shared, fs.constants.W_OK);
+    return shared;
+  } catch {
+    if (privateCache !== undefined) return privateCache;
+    const folder = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-launcher-"));
+    process.once("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
+    return (privateCache = folder);
+  }
+}
+
+/** @param {string} cache */
+function removeOld(cache) {
+  for (const folder of fs.readdirSync(cache).map((name) => join(cache, name))) {
+    const builtAt = fs.statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+    if (builtAt < Date.now() - KEEP_MS) fs.rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function sourcesHash() {
+  const hash = createHash("sha256").update(fs.readFileSync(ESBUILD_MANIFEST));
+  for (const file of [
+    ...new Set([...SOURCES, ...STEP_SOURCES, ...Object.values(STEP_SCRIPTS).flat()]),
+  ].flatMap(filesOf))
+    hash.update(`\0${file}\0`).update(fs.readFileSync(join(REPOSITORY, file)));
+  return hash.digest("hex").slice(0, 32);
+}
+
+/**
+ * @param {string} path of a file or a folder, from the repository
+ * @returns {string[]}
+ */
+function filesOf(path) {
+  if (!fs.statSync(join(REPOSITORY, path)).isDirectory()) return [path];
+  // Editors leave hidden files, some of them links to nothing.
+  const names = fs
+    .readdirSync(join(REPOSITORY, path))
+    .filter((name) => !name.startsWith("."))
+    .sort();
+  return names.flatMap((name) => filesOf(`${path}/${name}`));
+}
+
+/**
+ * @param {Record<string, string>} entryPoints
+ * @param {string} outdir
+ * @param {boolean} isLean whether to leave out blanks: a group that AWS scales pays for the size of its files
+ * @param {{ name: string, sources: string[], target: string }} kind
+ */
+function bundle(entryPoints, outdir, isLean, { name, sources, target } = ON_MACHINES) {
+  const { metafile } = require("esbuild").buildSync({
+    absWorkingDir: REPOSITORY,
+    entryPoints,
+    outdir,
+    minifyWhitespace: isLean,
+    // Node prints the line of an error.
+    lineLimit: isLean ? 200 : 0,
+    bundle: true,
+    platform: "node",
+    target,
+    metafile: true,
+    logLevel: "silent",
+  });
+  const known = new Set(sources.flatMap(filesOf));
+  const others = Object.keys(metafile.inputs).filter((file) => !known.has(file));
+  if (others.length > 0)
+    throw new Error(`${name} must import only from ${sources.join(", ")}, got ${others.join(", ")}`);
+}
+
+module.exports = { builtFolder };
+
+if (require.main === module) {
+  try {
+    const folder = resolve(process.argv[2] ?? SCRIPTS);
+    bundle({ launcher: "machines/launcher/main.ts" }, folder, false);
+    bundle(PROGRAMS, join(folder, "../../machine/bundles"), true);
+    // Apart, because routers get all of that folder.
+    bundle(
+      { upload: "machines/agent/uploads/main.ts", copy: "machines/agent/copy/main.ts" },
+      join(folder, "../../machine/upload-bundle"),
+      true,
+    );
+    bundle({ backup: "machines/agent/backups/main.ts" }, join(folder, "../../machine/backup-bundle"), true);
+    const local = join(folder, "../ssh/step-bundle");
+    bundle({ main: "client/cluster/steps/main.ts" }, join(local, "steps"), false, STEPS);
+    // The project around the stack's folder may declare its files to be ES modules.
+    fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');
+    fs.mkdirSync(join(local, "bin"), { recursive: true });
+    for (const [name, parts] of Object.entries(STEP_SCRIPTS))
+      fs.writeFileSync(
+        join(local, "bin", name),
+        Buffer.concat(parts.map((part) => fs.readFileSync(join(REPOSITORY, part)))),
+      );
+  } catch (error) {
+    process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * The bundle that the router brings to masters begins here: `node certificates.js keep|restore|status|cloudflare`. It is a program of its own, so
+ * that it works without a launcher too, and only its unit reads the secrets of the DNS provider.
+ */
+import { dirname } from "path";
+import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
+import { pathsOf } from "../model/paths";
+import { askMesos } from "../system/mesos-http";
+import { nodeHost } from "../system/node-host";
+import type { Host } from "../system/ports";
+import { savedCertificates } from "./chains";
+import { changeRecord } from "./cloudflare";
+import { Keeper, uncertified } from "./keeper";
+import { Master } from "./master";
+
+const COMMANDS: Readonly<Record<string, (master: Master) => unknown>> = {
+  /** The main process of mesos-certificates.service. */
+  keep: (master) => new Keeper(master, () => fetchOthers(master.host)).run(),
+  /** Reads the lines that a destroy has saved. */
+  async restore(master) {
+    let lines = "";
+    for await (const more of process.stdin) lines += more;
+    await master.store(await savedCertificates(master, lines));
+  },
+  cloudflare: ({ host }) => changeRecord(host.processes, process.env, process.argv.slice(3)),
+  status: (master) => process.stdout.write(`${JSON.stringify({ uncertified: uncertified(master) })}\n`),
+};
+
+async function fetchOthers(host: Host): Promise<Buffer[]> {
+  const settings = host.files.read(`${dirname(host.paths.facts)}/node.env`) ?? "";
+  const masters = /^MASTERS="(.+)"$/m.exec(settings)?.[1]?.split(" ") ?? [];
+  const path = "/assets/cdktf-mesos/certificates";
+  const ask = (one: string) =>
+    askMesos(host, { endpoint: `${one}:${MESOS_MASTER_PORT}`, path, as: "operator" });
+  const answers = await Promise.all(masters.filter((one) => one !== host.address).map(ask));
+  return answers.flatMap((answer) => (answer?.status === 200 ? [answer.body] : []));
+}
+
+const log = (line: string): void => void process.stderr.write(`certificates: ${line}\n`);
+
+async function main(name = ""): Promise<void> {
+  const command = COMMANDS[name];
+  if (command === undefined)
+    throw new Error(`the command must be keep, restore, status or cloudflare, got '${name}'`);
+  // Tests keep the files of the system in a folder of their own.
+  const system = process.env.CDKTF_MESOS_SYSTEM_FOLDER;
+  await command(new Master(await nodeHost(pathsOf(__dirname, system), log), system));
+}
+
+main(process.argv[2]).catch(({ message }: Error) => {
+  log(message);
+  process.exit(1);
+});

@@ -1,0 +1,45 @@
+import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import type { KnownImages } from "../../../../lib/contracts/requests/reports";
+import type { Handler } from "../../api/handler";
+import { readDefinition, readServices } from "../../model/declared";
+import { imageOf, type TaskInfo } from "../../model/definition";
+import type { Host } from "../../system/ports";
+import { hasFailed } from "./failed-versions";
+import { imagesFolder } from "./image-store";
+import { declaredJob, laterThanEarlier, readVersions, repositoryOf } from "./versions";
+
+export const listImages: Handler<"images"> = {
+  async run(context) {
+    const users: KnownImages["users"][number][] = [];
+    const list = (isJob: boolean, name: string, generation: unknown, definition?: TaskInfo): void => {
+      const image = imageOf(definition) ?? "";
+      const declared = definition?.spec?.image ?? image;
+      if (!isFolderImage(image)) return;
+      const listed = laterThanEarlier(context, { generation: String(generation), image });
+      users.push({ name, isJob, image, declared, generation: String(listed) });
+    };
+    for (const { name, wanted } of readServices(context).values()) {
+      const first = wanted.find(({ number }) => number === 1);
+      if (first !== undefined) list(false, name, first.generation, readDefinition(context, first.id));
+    }
+    for (const file of context.files.list(context.paths.jobs).filter((one) => one.endsWith(".job"))) {
+      const name = file.slice(0, -".job".length);
+      const job = declaredJob(context, name);
+      list(true, name, job?.generation, job?.definition);
+    }
+    const earlier = readVersions(context);
+    const inUse = [...new Set(users.map(({ image }) => image))];
+    const same = earlier
+      .map(({ image }) => image)
+      .filter((image) => !inUse.includes(image) && inUse.some((other) => isSame(context, image, other)));
+    return { earlier, users, failed: inUse.filter((image) => hasFailed(context, image)), same };
+  },
+};
+
+function isSame(host: Host, one: string, other: string): boolean {
+  if (repositoryOf(one) !== repositoryOf(other)) return false;
+  const [first, second] = [one, other].map((image) =>
+    host.files.read(`${imagesFolder(host)}/manifests/${image.replace(/.*\//, "")}`),
+  );
+  return first !== undefined && first === second;
+}

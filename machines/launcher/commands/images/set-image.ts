@@ -1,0 +1,70 @@
+import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { type Handler, Refusal } from "../../api/handler";
+import { readDefinition, readService } from "../../model/declared";
+import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
+import { currentOf } from "../../pins/current";
+import { noteImage } from "../../pins/history";
+import { withImage } from "../../pins/other-image";
+import { isDigest, pinFile, tagOf } from "../../pins/pins";
+import { changing, type Context, Failure, requireName } from "../command";
+import { switchTo } from "../services/switch-to";
+import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
+import { isChangedAfter } from "../services/wanted";
+
+export const setImage: Handler<"set-image"> = {
+  async run(context, { name: given, image, generation }) {
+    const name = requireName(given);
+    if (!/^[\w./:@-]+$/.test(image) || !/^\d{14}$/.test(`${generation}`))
+      throw new Refusal("bad-request", `${name} needs the name of an image, and a generation of 14 digits`);
+    await changing(context, name, () =>
+      isJob(context, name) ? setOfJob(context, name, image) : setOfService(context, name, image, generation),
+    );
+  },
+};
+
+async function setOfJob(context: Context, job: string, image: string): Promise<void> {
+  const file = `${context.paths.jobs}/${job}.json`;
+  const definition = withImage(job, parseJson<TaskInfo>(context.files.read(file)), image, false);
+  leaveDigest(context, job, image);
+  context.files.write(file, `${JSON.stringify(definition)}\n`);
+  await context.launcher.reload(job);
+}
+
+async function setOfService(
+  context: Context,
+  name: string,
+  image: string,
+  generation: number,
+): Promise<void> {
+  const service = readService(context, name);
+  requireUndamaged(service);
+  if (service.wanted.length === 0)
+    throw new Failure(`${name}: this master has no definition of it; deploy again`);
+  if (isChangedAfter(service, generation))
+    throw new Failure(`${name} was changed after ${generation} in UTC; try again when no deploy is running`);
+  const definitions = service.wanted.map(({ id }) =>
+    withImage(name, readDefinition(context, id), image, true),
+  );
+  // A master that has only missed this same command catches up.
+  const hashes = new Set(definitions.map((one) => labelOf(one, "definition")));
+  const view = await context.launcher.view(0, name);
+  const tasks = view.tasks.filter(({ hash }) => !hashes.has(hash));
+  requireCurrent(context, service.wanted, { tasks });
+  leaveDigest(context, name, image);
+  await switchTo(context, service, definitions, generation);
+}
+
+/** Notes the digest that a tag has now, so that a later rollback can return to it. */
+function leaveDigest(context: Context, name: string, image: string): void {
+  if (isFolderImage(image)) return;
+  const current = currentOf(context, name);
+  const [tag = "", digest] = image.split("@");
+  if (
+    current === undefined ||
+    tag !== tagOf(current.definition) ||
+    (digest !== undefined && !isDigest(digest))
+  )
+    throw new Failure(`${name}: ${image} is no version of its image`);
+  noteImage(context, name, current);
+  if (digest === undefined) context.files.remove(pinFile(context, name, tag));
+}

@@ -1,0 +1,105 @@
+/**
+ * The earlier versions of images from folders, to which users can roll back.
+ *
+ * `etc/versions` has a line `GENERATION IMAGE` for each, the newest first. A version gets there when another one replaces it, and only
+ * if it has served and no service has failed with it: a bad one never pushes a good one out.
+ */
+import { generationAt } from "../../../../lib/contracts/generation";
+import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import type { JobRecord } from "../../jobs/job-files";
+import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
+import type { Host } from "../../system/ports";
+import { holding } from "../command";
+import { hasFailed, isUnproven } from "./failed-versions";
+
+const KEPT = 3;
+
+export interface Version {
+  readonly generation: string;
+  readonly image: string;
+}
+
+/** An image without its tag. */
+export function repositoryOf(image: string): string {
+  return image.replace(/:[^:]*$/, "");
+}
+
+const fileOf = ({ paths }: Host): string => `${paths.root}/etc/versions`;
+
+export function parseVersions(text = ""): Version[] {
+  return text.split("\n").flatMap((line) => {
+    const [generation = "", image, more] = line.trim().split(/\s+/);
+    return image === undefined || more !== undefined ? [] : [{ generation, image }];
+  });
+}
+
+export function formatVersions(versions: readonly Version[]): string {
+  return versions.map(({ generation, image }) => `${generation} ${image}\n`).join("");
+}
+
+export function readVersions(host: Host): Version[] {
+  return parseVersions(host.files.read(fileOf(host)));
+}
+
+/** Adds versions, and forgets the oldest ones of each image. */
+export function addVersions(host: Host, versions: readonly Version[]): Promise<void> {
+  return holding(host, "versions", async () =>
+    host.files.write(fileOf(host), formatVersions(newest([...versions, ...readVersions(host)]))),
+  );
+}
+
+function newest(versions: Version[]): Version[] {
+  const keyOf = ({ generation, image }: Version): string => `${generation} ${image}`;
+  const kept = new Map<string, Set<string>>();
+  return versions
+    .sort((a, b) => (keyOf(a) < keyOf(b) ? 1 : -1))
+    .filter(({ image }) => {
+      const images = kept.get(repositoryOf(image)) ?? new Set();
+      if (images.has(image) || images.size >= KEPT) return false;
+      kept.set(repositoryOf(image), images.add(image));
+      return true;
+    });
+}
+
+/** Notes the image of a definition that has served, if a deploy has declared it, and not `set-image`. */
+export async function noteVersion(host: Host, definition: TaskInfo, generation: string): Promise<void> {
+  const image = imageOf(definition) ?? "";
+  if (!isFolderImage(image) || image !== definition.spec?.image) return;
+  // In this order, because another service's installation may turn the first into the second meanwhile.
+  if (!isUnproven(host, image) && !hasFailed(host, image))
+    await addVersions(host, [{ generation: laterThanEarlier(host, { generation, image }), image }]);
+}
+
+/** The generation by which a version that runs is listed. It comes after the earlier ones, even if a fast clock has dated those. */
+export function laterThanEarlier(host: Host, { generation, image }: Version): string {
+  const now = generationAt(host.clock.now());
+  const future = readVersions(host)
+    .filter((one) => one.image !== image && repositoryOf(one.image) === repositoryOf(image))
+    .map((one) => Number(one.generation))
+    .filter((one) => one > now);
+  return String(Math.max(Number(generation), ...future.map((one) => one + 1)));
+}
+
+/** The same for a job, unless a service has that image too: only a service shows whether a version is good. */
+export async function noteJobVersion(host: Host, job: string): Promise<void> {
+  const { files, paths } = host;
+  const declared = declaredJob(host, job);
+  const image = imageOf(declared?.definition) ?? "";
+  if (declared === undefined || !isFolderImage(image)) return;
+  const hasImage = (file: string): boolean =>
+    file.endsWith(".json") &&
+    (files.read(`${paths.tasks}/${file}`) ?? "").includes(`"name":"${repositoryOf(image)}:`);
+  if (!files.list(paths.tasks).some(hasImage))
+    await noteVersion(host, declared.definition, declared.generation);
+}
+
+/** The definition of a job, and the time at which it was declared. */
+export function declaredJob(
+  { files, paths }: Host,
+  job: string,
+): { definition: TaskInfo; generation: string } | undefined {
+  const seconds = parseJson<JobRecord>(files.read(`${paths.jobs}/${job}.job`))?.declaredAt;
+  const definition = parseJson<TaskInfo>(files.read(`${paths.jobs}/${job}.json`));
+  if (seconds === undefined || definition === undefined) return undefined;
+  return { definition, generation: String(generationAt(seconds)) };
+}

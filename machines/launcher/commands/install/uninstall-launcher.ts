@@ -1,0 +1,69 @@
+import { FORMAT_OPTION } from "../../../../lib/contracts/format";
+import type { Handler } from "../../api/handler";
+import { readServices } from "../../model/declared";
+import { uninstallRoutes } from "../../routes/service-routes";
+import type { Host } from "../../system/ports";
+import { unlinkAssets } from "../assets";
+import type { Context } from "../command";
+import { awaitAllGone, stillRuns } from "../ending";
+import { removeJob } from "../jobs/remove-job";
+import { namesOwnedBy, type Owner, readClaims } from "../owners";
+import { release } from "../services/release-service";
+import { runInstalled } from "./programs";
+import { installLock, removeUnits } from "./units";
+
+export const uninstallLauncher: Handler<"uninstall-launcher"> = {
+  async run(context, { owner, declared }) {
+    await stopOwn(context, owner, declared);
+    const others = declaredNames(context);
+    if (others.length === 0) return remove(context);
+    context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);
+  },
+};
+
+function jobNames({ files, paths }: Host): string[] {
+  return files.list(paths.jobs).flatMap((file) => /^(.+)\.json$/.exec(file)?.[1] ?? []);
+}
+
+function declaredNames(host: Host): string[] {
+  return [...new Set([...readServices(host).keys(), ...jobNames(host)])].sort();
+}
+
+/** @param declared the tasks in the stack's program, which it may never have deployed */
+async function stopOwn(context: Context, owner: Owner, declared: readonly string[]): Promise<void> {
+  // Such as one that it has left to a stack that was never deployed.
+  for (const name of namesOwnedBy(context, owner)) await release(context, name, owner);
+  await stop(
+    context,
+    declared.filter((name) => readClaims(context, name).length === 0),
+  );
+}
+
+async function stop(context: Context, names: readonly string[]): Promise<void> {
+  for (const job of jobNames(context).filter((name) => names.includes(name))) await removeJob(context, job);
+  const services = readServices(context);
+  const tasks = names.flatMap((name) => services.get(name)?.installed ?? []).map(({ id }) => id);
+  if (tasks.length === 0) return;
+  await runInstalled(context, "stop-task", ...tasks);
+  // That ends them only on the host that leads, which may be a new one without these definitions.
+  const left = await awaitAllGone(
+    context,
+    names.filter((name) => services.has(name)),
+  );
+  if (left === undefined) context.log("no leading master answers, so tasks may still run");
+  for (const { service, framework } of left ?? []) context.log(stillRuns(service, [framework]));
+}
+
+async function remove(context: Context): Promise<void> {
+  const { files, paths } = context;
+  // First, or the process would publish routes again.
+  await removeUnits(context);
+  uninstallRoutes(context);
+  if (files.exists(`${paths.root}/images`))
+    await runInstalled(context, "keep-images", "remove", FORMAT_OPTION);
+  await unlinkAssets(context);
+  for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
+  const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));
+  await context.processes.run("rmdir", ["--ignore-fail-on-non-empty", parent]);
+  context.log(`removed ${paths.root}`, "routine");
+}

@@ -1,0 +1,74 @@
+import type { RunEnding, RunEvent, RunOnce } from "../../../../lib/contracts/requests/run-once";
+import type { Handler } from "../../api/handler";
+import { offersLock } from "../../model/paths";
+import type { Context } from "../command";
+import { oneOffTask } from "./one-off-task";
+import { SingleRun } from "./single-run";
+
+/** How long the last user of a stopped service's volumes may take to end. After that, they become read-only. */
+const VOLUMES_SEC = 20;
+
+const HOLD = { waitSec: 10, mostSec: 30, pollSec: 0.05 };
+
+export const runOnce: Handler<"run-once"> = {
+  async run(context, params, emit) {
+    const began = context.clock.elapsed();
+    do {
+      const release = await lockOffers(context, 1);
+      if (release === undefined) continue;
+      const ending = await withOffers(context, params, emit, { began, release });
+      if (ending !== undefined) return ending;
+    } while (await context.pause(0));
+    return { kind: "cancelled" };
+  },
+};
+
+/** Holds the lock until the task is submitted, so that no other takes its volumes meanwhile. Undefined if they are busy. */
+async function withOffers(
+  context: Context,
+  params: RunOnce,
+  emit: (event: RunEvent) => void,
+  { began, release }: { began: number; release: () => void },
+): Promise<RunEnding | undefined> {
+  let isLocked = true;
+  const unlock = (): void => {
+    if (isLocked) release();
+    isLocked = false;
+  };
+  try {
+    const mayWait = context.clock.elapsed() - began < VOLUMES_SEC;
+    const task =
+      "service" in params
+        ? await oneOffTask(context, params.service, mayWait)
+        : { json: JSON.stringify(params.definition) };
+    if (task === "unfilled") return { kind: task };
+    if (task !== "busy") {
+      const isHeld = "service" in params && params.service.isHeld;
+      return await new SingleRun(context, task.json, { emit, submitted: unlock }).follow(
+        isHeld,
+        params.limitSec,
+      );
+    }
+  } finally {
+    unlock();
+  }
+  await context.clock.sleep(1);
+  return undefined;
+}
+
+export const holdStarts: Handler<"hold-starts"> = {
+  async run(context, _, emit) {
+    const { clock, pause } = context;
+    const release = await lockOffers(context, HOLD.waitSec);
+    if (release === undefined) return;
+    emit("held");
+    const deadline = clock.elapsed() + HOLD.mostSec;
+    while (clock.elapsed() < deadline && (await pause(HOLD.pollSec)));
+    release();
+  },
+};
+
+function lockOffers({ files, paths }: Context, waitSec: number): Promise<(() => void) | undefined> {
+  files.makeFolder(paths.run, 0o755);
+  return files.lock(offersLock(paths), waitSec);
+}

@@ -1,0 +1,81 @@
+/**
+ * The stacks that own each service and job, so that a stack stops only its own. `owners/NAME` lists their claims in JSON.
+ *
+ * A stack adds its claim when it uploads an amendment, and becomes the only owner when it installs a definition. Any stack may stop
+ * a task without claims. Change claims only with the lock of the service.
+ */
+import type { Kind, Owner } from "../../../lib/contracts/requests/deploys";
+import { parseJson } from "../model/definition";
+import type { Removed } from "../model/removals";
+import type { Host } from "../system/ports";
+
+export type { Kind, Owner };
+
+export interface Claim extends Owner {
+  readonly kind: Kind;
+  /** Whether it no longer declares the task, and keeps it only until another stack takes it over. */
+  readonly hasLeft?: boolean;
+}
+
+/** A stack from a word like `ID/STACK`; undefined if the word is none. */
+export function parseOwner(word = ""): Owner | undefined {
+  const [, id, stack] = /^([\w-]*)\/([\w.-]+)$/.exec(word) ?? [];
+  return id === undefined || stack === undefined ? undefined : { id, stack };
+}
+
+export function isOwn(owner: Owner, claim: Owner): boolean {
+  return owner.id === "" ? claim.stack === owner.stack : claim.id === owner.id;
+}
+
+const folderOf = ({ paths }: Host): string => `${paths.root}/owners`;
+
+export function readClaims(host: Host, name: string): Claim[] {
+  const claims = parseJson<Claim[]>(host.files.read(`${folderOf(host)}/${name}`));
+  return Array.isArray(claims) ? claims : [];
+}
+
+/** If so, the task may belong to any stack. */
+export function hasDamagedClaims(host: Host, name: string): boolean {
+  return host.files.exists(`${folderOf(host)}/${name}`) && readClaims(host, name).length === 0;
+}
+
+export function writeClaims(host: Host, name: string, claims: readonly Claim[]): void {
+  const [file, text] = [`${folderOf(host)}/${name}`, `${JSON.stringify(claims)}\n`];
+  if (claims.length === 0) return host.files.remove(file);
+  if (host.files.read(file) === text) return;
+  host.files.makeFolder(folderOf(host), 0o700);
+  host.files.write(file, text);
+}
+
+/** Makes the stack that installs a definition the only owner. Without a stack, nobody owns it. */
+export function takeOver(host: Host, name: string, kind: Kind, owner?: Owner): void {
+  writeClaims(host, name, owner === undefined ? [] : [{ ...owner, kind }]);
+}
+
+/** The services and jobs on which a stack has a claim. */
+export function namesOwnedBy(host: Host, owner: Owner): string[] {
+  return host.files
+    .list(folderOf(host))
+    .filter((name) => readClaims(host, name).some((claim) => isOwn(owner, claim)));
+}
+
+/** The claims with one more. It replaces that of a stack with the same name, whose state was lost or whose cluster has another id now. */
+export function withClaim(claims: readonly Claim[], claim: Claim): Claim[] {
+  return [...claims.filter((one) => one.id !== claim.id && one.stack !== claim.stack), claim];
+}
+
+/** Another stack that still declares a service or job. */
+export function otherOwner(claims: readonly Claim[], owner: Owner, kind: Kind): Owner | undefined {
+  return claims.find((claim) => claim.kind === kind && !claim.hasLeft && !isOwn(owner, claim));
+}
+
+/** The stack that a service or job has left, if no other has taken it over. */
+export function leftBy(host: Host, name: string): string | undefined {
+  const claims = readClaims(host, name);
+  return claims.every(({ hasLeft }) => hasLeft) ? claims[0]?.stack : undefined;
+}
+
+/** Describes the removal of a service or job, unless this master has no version of it. */
+export function removalOf(host: Host, name: string, version?: Removed["version"]): Removed | undefined {
+  return version === undefined ? undefined : { version, owners: readClaims(host, name).map(({ id }) => id) };
+}

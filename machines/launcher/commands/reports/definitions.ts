@@ -1,0 +1,74 @@
+/** The parts of installed definitions that commands need. */
+import type { BackupCommand } from "../../../../lib/contracts/requests/reports";
+import type { Handler } from "../../api/handler";
+import { jobFile, jobNames } from "../../jobs/job-files";
+import { hasCompleted, inUse, readDefinition, readService, readServices } from "../../model/declared";
+import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
+import type { Host } from "../../system/ports";
+import { Failure, requireName } from "../command";
+
+export const dependents: Handler<"dependents"> = {
+  async run(context, { service }) {
+    const first = readService(context, requireName(service)).installed.filter(({ number }) => number === 1);
+    const names = first.flatMap(
+      ({ id }) => labelOf(readDefinition(context, id), "restarts")?.split(" ") ?? [],
+    );
+    return [...new Set(names)];
+  },
+};
+
+export const describeTask: Handler<"describe-task"> = {
+  async run(context, { task }) {
+    const definition = readDefinition(context, requireName(task));
+    if (definition === undefined)
+      throw new Failure(`the definition of ${task} is missing or damaged; deploy again`);
+    const ports = (definition.discovery?.ports?.ports ?? []).filter(({ protocol }) => protocol !== "udp");
+    const variables = (definition.command.environment?.variables ?? []).filter(
+      ({ type }) => type !== "SECRET",
+    );
+    return {
+      tcpPorts: [...new Set(ports.map(({ number }) => number))].sort((a, b) => a - b),
+      variables: variables.map(({ name }) => name),
+    };
+  },
+};
+
+export const healthChecks: Handler<"health-checks"> = {
+  async run(context) {
+    const services = [...readServices(context).values()].map(inUse);
+    const running = services.filter(({ installed }) => !installed.every(hasCompleted));
+    return running.flatMap(({ name, wanted, installed }) => {
+      const definition = readDefinition(context, (wanted[0] ?? installed[0])?.id ?? "");
+      const http = definition?.health_check?.http;
+      return http ? { service: definition.discovery?.name ?? name, port: http.port, path: http.path } : [];
+    });
+  },
+};
+
+export const backupJobs: Handler<"backup-jobs"> = {
+  async run(context, { folder }) {
+    const commands: BackupCommand[] = [];
+    for (const name of jobNames(context)) {
+      const file = jobFile(context, name, "json");
+      const text = context.files.read(file) ?? "";
+      // By its text, so that a damaged definition is reported.
+      if (!text.includes(`/back-up-volume",${JSON.stringify(folder)},`)) continue;
+      const definition = parseJson<TaskInfo>(
+        text.includes('"REFERENCE"') ? await fetched(context, name, file) : text,
+      );
+      if (definition === undefined)
+        throw new Failure(
+          `the definition of the backup job ${name} is damaged; name its repository with --from`,
+        );
+      const command = definition.command as Omit<BackupCommand, "hasRole">;
+      commands.push({ ...command, hasRole: definition.container_spec?.role !== undefined });
+    }
+    return commands;
+  },
+};
+
+async function fetched({ processes, paths }: Host, name: string, file: string): Promise<string> {
+  const { code, stdout, stderr } = await processes.run(`${paths.root}/bin/fetch-secrets`, [name, file]);
+  if (code !== 0) throw new Failure(stderr.trim());
+  return stdout;
+}

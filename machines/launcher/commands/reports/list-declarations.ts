@@ -1,0 +1,82 @@
+import { generationAt } from "../../../../lib/contracts/generation";
+import type { Declaration, Routes } from "../../../../lib/contracts/declaration-format";
+import { readFixedAddress } from "../../addresses/address-files";
+import type { Handler } from "../../api/handler";
+import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
+import { readDefinition, readServices, type Service } from "../../model/declared";
+import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
+import { readPolicy } from "../../protection/policies";
+import { routesFile } from "../../routes/service-routes";
+import type { Host } from "../../system/ports";
+import { readUpdate } from "../../updates/records";
+import { readClaims } from "../owners";
+
+export const listDeclarations: Handler<"declarations"> = {
+  async run(context) {
+    const services = [...readServices(context).values()].flatMap((one) => ofService(context, one) ?? []);
+    const jobs = jobNames(context).map((name) => ofJob(context, name));
+    return [...services, ...jobs].map((one): Declaration => ({
+      ...one,
+      policy: readPolicy(context, one.name),
+      owners: readClaims(context, one.name),
+    }));
+  },
+};
+
+function ofService(
+  host: Host,
+  { name, wanted, installed, isPaused, scale }: Service,
+): Declaration | undefined {
+  const [first] = wanted;
+  if (first === undefined) return undefined;
+  const ids = new Set(wanted.map(({ id }) => id));
+  return {
+    name,
+    generation: first.declaredAt,
+    ...versionIn(readDefinition(host, first.id)),
+    isPaused,
+    replicas: Math.min(scale?.replicas ?? Infinity, wanted.length),
+    scale,
+    restartsOthers: installed.some(({ id, restarts }) => id === first.id && restarts.length > 0),
+    isUpdating: installed.some(({ id }) => !ids.has(id)),
+    isUndone: readUpdate(host, name)?.undone && true,
+    address: readFixedAddress(host, name),
+    routes: routesOf(host, name),
+  };
+}
+
+function ofJob(host: Host, name: string): Declaration {
+  return {
+    name,
+    isJob: true,
+    generation: generationAt(readJob(host, name)?.declaredAt || 0),
+    ...versionIn(parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json")))),
+    isPaused: isPaused(host, name),
+  };
+}
+
+function versionIn(definition: TaskInfo | undefined): Pick<Declaration, "spec" | "image"> {
+  return { spec: definition?.spec, image: imageOf(definition) };
+}
+
+type AcceptedRoute = NonNullable<Routes["routes"]>[number] & {
+  readonly login?: unknown;
+};
+
+/** The line of `accept-routes` also has the keys of certificates, and the hashes of passwords. */
+function routesOf(host: Host, name: string): Routes | undefined {
+  const line = host.files.read(routesFile(host, name))?.slice(name.length);
+  const all = parseJson<{ routes?: AcceptedRoute[]; ports?: Routes["ports"] }>(line);
+  const routes = all?.routes?.map(({ host, path, port, redirectTo, cidrs, certificate, login, ...more }) => ({
+    host,
+    path,
+    port,
+    redirectTo,
+    certificate,
+    pathMatch: more.pathMatch,
+    taskPath: more.taskPath,
+    cidrs,
+    hasPassword: login !== undefined,
+  }));
+  return all && { routes, ports: all.ports };
+}

@@ -1,0 +1,98 @@
+import { type Amendment, isObject } from "../../../../lib/contracts/amendment-format";
+import {
+  ADDRESSES_ASSET,
+  assignmentsFile,
+  readFixedAddress,
+  servedFile,
+} from "../../addresses/address-files";
+import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions/shared-file";
+import { readDefinition, readService } from "../../model/declared";
+import { parseJson } from "../../model/definition";
+import { keepFormerSharers } from "../../model/sharers";
+import { amendedNames, amendmentFile, keepFormerLinks } from "../../protection/policies";
+import { ALL_POLICIES } from "../../protection/publisher";
+import { linkAsset } from "../assets";
+import { ownsAs } from "../change-of-kind";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { parseOwner, type Claim, readClaims, withClaim, writeClaims } from "../owners";
+import { amended, amendmentText, parseAmendment } from "./amendments";
+import { definitionFile } from "./service-files";
+import { kindOf } from "./stop-service";
+
+/**
+ * Installs uploaded amendments, and adds each new one to the definitions that this master has. Tasks that run continue.
+ *
+ * The upload has a line for each service and job: its name and its amendment. The arguments say which of them are jobs.
+ */
+export const amendServices: Command = {
+  usage: "FILE [--owner=OWNER [JOB]...]",
+  accepts: (args) => args.length >= 1,
+  async run(context, args) {
+    const [file = "", option = "", ...jobs] = args;
+    const owner = parseOwner(option.slice("--owner=".length));
+    const upload = context.files.read(file);
+    if (upload === undefined) throw new Failure(`${file} is gone; deploy again`);
+    const lines = upload.split("\n").filter((one) => one !== "");
+    const stack = lines.map((line) => requireName(line.split(" ", 1)[0]));
+    for (const [index, name] of stack.entries()) {
+      const text = lines[index]?.slice(name.length).trim() ?? "";
+      if (owner !== undefined)
+        await addClaim(context, name, { ...owner, kind: jobs.includes(name) ? "job" : "service" });
+      if (text !== amendmentText(context, name))
+        await changing(context, name, () => amendService(context, name, text, stack));
+    }
+    await context.launcher.reload(ALL_POLICIES);
+    await serveAddresses(context);
+    await serveCompletions(context, stack);
+  },
+};
+
+/** Keeps the stack that had a task before from removing it with its new amendment, even if this deploy ends before it installs the task. */
+async function addClaim(context: Context, name: string, claim: Claim): Promise<void> {
+  if (readClaims(context, name).some((one) => JSON.stringify(one) === JSON.stringify(claim))) return;
+  // If a job becomes a service, or the reverse, the installation must see whose the old one is.
+  const kind = kindOf(context, name);
+  if (kind !== claim.kind && ownsAs(context, name, kind, claim)) return;
+  await changing(context, name, async () =>
+    writeClaims(context, name, withClaim(readClaims(context, name), claim)),
+  );
+}
+
+/** Publishes the list of fixed addresses to the other masters through Mesos. */
+async function serveAddresses(context: Context): Promise<void> {
+  const { files, paths } = context;
+  const isUsed = amendedNames(context).some((name) => readFixedAddress(context, name) !== undefined);
+  if (!isUsed && !files.exists(assignmentsFile(paths))) return;
+  if (context.mesos.masters().length > 1 && !(await linkAsset(context, ADDRESSES_ASSET, servedFile(paths))))
+    throw new Failure(
+      "the Mesos master on this host cannot serve the addresses of services; deploy again when it runs",
+    );
+}
+
+/** Publishes through Mesos which replicas have completed, which jobs have run, and what was removed. With one master, only monitoring reads that. */
+async function serveCompletions(context: Context, names: readonly string[]): Promise<void> {
+  const mayComplete = names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete);
+  if (!mayComplete && otherLaunchers(context).length === 0) return;
+  if (await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))) return;
+  const problem = `the Mesos master on this host cannot serve which services ${mayComplete ? "have completed" : "were removed"}`;
+  if (mayComplete && context.mesos.masters().length > 1)
+    throw new Failure(`${problem}; deploy again when it runs`);
+  context.log(problem);
+}
+
+async function amendService(context: Context, name: string, text: string, stack: string[]): Promise<void> {
+  const amendment = parseAmendment(name, text);
+  const { installed, damaged } = readService(context, name);
+  for (const { id } of installed) {
+    const [file, definition] = [definitionFile(context, id), readDefinition(context, id)];
+    if (isObject(definition))
+      context.files.write(file, `${JSON.stringify(amended(definition, amendment))}\n`);
+    else context.log(`${file} is damaged and stays as it is; run cdktf-mesos deploy --repair`);
+  }
+  if (installed.length > 0) await context.launcher.reload(name);
+  keepFormerLinks(context, name, amendment.policy);
+  keepFormerSharers(context, name, amendment.sharers ?? {}, stack);
+  // Written last, so that a retry amends the definitions that this try missed.
+  context.files.write(amendmentFile(context, name), `${text}\n`);
+  if (damaged.length > 0) await context.launcher.reload(name);
+}

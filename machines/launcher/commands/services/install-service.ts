@@ -1,0 +1,190 @@
+import type { ServiceOptions, Upload } from "../../../../lib/contracts/requests/deploys";
+import { versionOf, type TaskSpec } from "../../../../lib/contracts/task-spec";
+import type { Handler } from "../../api/handler";
+import { handOverFile, leftDownFile } from "../../hand-over/files";
+import { keepState, keptState, staysDown } from "../../hand-over/services";
+import { readCompletion, writeCompletion } from "../../model/completion";
+import { inUse, readDefinition, readService, type Service } from "../../model/declared";
+import { parseJson, type TaskInfo, volumeResources, labelOf, MOST_REPLICAS } from "../../model/definition";
+import { derive, hashOf } from "../../model/derivation";
+import { followsVolume } from "../../model/moves";
+import { writeScale } from "../../model/scale";
+import { dropFormerSharers } from "../../model/sharers";
+import { chosenPin, installPin, pulledImage } from "../../pins/installation";
+import { withImage } from "../../pins/other-image";
+import { prepareRoutes } from "../../routes/service-routes";
+import { widenRoutes } from "../../scaling/apply";
+import { installPolicy } from "../../scaling/installation";
+import { passesImageCheck } from "../../updates/image-checks";
+import { markAwaited } from "../../updates/records";
+import { noteUpdate, requireNoFailure } from "../../updates/service";
+import { giveUpJob } from "../change-of-kind";
+import { type Context, Failure, requireName } from "../command";
+import { noteOutcome } from "../images/failed-versions";
+import { noteVersion } from "../images/versions";
+import { takeOver } from "../owners";
+import { leadsNow } from "../reports/is-leading";
+import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
+import { amended, amendmentText, parseAmendment } from "./amendments";
+import { offerRoutes, outgoingServices } from "./outgoing";
+import { keepPrevious, readPrevious } from "./previous";
+import { awaitedRoutesFile, pausedFile, unstartedFile } from "./service-files";
+import { kindOf } from "./stop-service";
+import { logStopped } from "./stop-task";
+import { installWanted, isOutranked, startTasks, taskFinder, type DesiredTask } from "./wanted";
+
+export const installService: Handler<"install-service"> = {
+  // The launcher's process can neither check routes, nor change the links for jobs and scales in Mesos' own folder.
+  isHosted: (host, params) =>
+    params.upload.spec?.routing === undefined &&
+    kindOf(host, params.name) === "service" &&
+    params.upload.spec?.autoscaling === undefined &&
+    !host.files.exists(handOverFile(host, params.name)),
+  async run(context, params) {
+    const [name, generation] = [requireName(params.name), requireGeneration(params.generation)];
+    await withUpload(context, params, async (upload) => {
+      // A deploy repeats the request if its connection breaks. A failure could then undo a good update.
+      const isGone = params.hasHeldSecrets && heldSecrets(context, params) === undefined;
+      if (isGone && readService(context, name).wanted[0]?.declaredAt === generation) return;
+      markAwaited(context, name);
+      await install(context, name, upload(), generation, params);
+      context.files.remove(handOverFile(context, name));
+    });
+    const awaitsRoutes = context.files.exists(awaitedRoutesFile(context, name));
+    return { isLeading: await leadsNow(context), awaitsRoutes };
+  },
+};
+
+async function install(
+  context: Context,
+  name: string,
+  upload: Upload,
+  generation: number,
+  options: ServiceOptions,
+): Promise<void> {
+  const { replicas, autoscaling } = requireSpec(name, upload);
+  await giveUpJob(context, name, options.owner);
+  const service = readService(context, name);
+  if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
+    throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
+  const declared = declaredDefinition(context, upload);
+  const pin = chosenPin(context, name, declared, options);
+  const image = pulledImage(pin);
+  const first = image === undefined ? declared : withImage(name, declared, image, true);
+  const tasksOf = (count: number) => desiredTasksOf(service, first, count, generation);
+  const kept = await keptState(context, service, tasksOf(replicas), { ...options, autoscaling });
+  // `scale` may have added replicas.
+  const desired = tasksOf(Math.max(replicas, kept?.scale?.replicas ?? 0));
+  if (isOutranked(service, desired, generation))
+    throw new Failure(
+      `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
+    );
+  // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
+  if (isUpdate(service, desired) && !options.staysStopped)
+    requireNoFailure(context, name, options.application);
+  const routes = await prepareRoutes(context, name, upload, outgoingServices(context));
+  installFiles(context, name, first, upload);
+  takeOver(context, name, "service", options.owner);
+  dropFormerSharers(context, name, () =>
+    [...service.installed, ...readPrevious(context, name)].flatMap((one) =>
+      volumeResources(one.resources ?? []),
+    ),
+  );
+  if (isUpdate(service, desired))
+    await keepOldVersion(context, service, desired, declared, autoscaling !== undefined);
+  const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
+  noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
+  installPin(context, name, pin);
+  if (options.staysStopped && !service.isPaused)
+    context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
+  // In this order, no spare replica starts in between.
+  if (kept !== undefined) await keepState(context, name, kept, desired);
+  keepCompletions(context, service, desired);
+  if (autoscaling && !kept?.scale) await installPolicy(context, service, autoscaling, desired.length);
+  logStopped(context, await installWanted(context, service, desired, generation));
+  if (!autoscaling && !kept?.scale) writeScale(context, name, undefined);
+  if (options.staysStopped) {
+    // Its routes could take requests away from a service that runs.
+    context.files.write(unstartedFile(context, name), routes ?? "");
+    return context.launcher.reload(name);
+  }
+  context.files.remove(unstartedFile(context, name));
+  await offerRoutes(context, name, routes);
+  if (desired.length > replicas) await widenRoutes(context, name, desired.length);
+  if (kept !== undefined && staysDown(kept, routes !== undefined)) {
+    context.files.write(leftDownFile(context, name), `${generation}`);
+    return context.launcher.reload(name);
+  }
+  const tasks = desired.map(({ task }) => task);
+  await startTasks(context, name, tasks);
+}
+
+function requireSpec(name: string, { spec }: Partial<Upload>): TaskSpec & { readonly replicas: number } {
+  const replicas = spec?.replicas ?? 0;
+  if (spec?.name === name && replicas >= 1 && replicas <= MOST_REPLICAS) return { ...spec, replicas };
+  throw new Failure(`${name}: the upload is not the spec of this service; deploy again`);
+}
+
+/** The definition that all replicas share, with the declared image. */
+function declaredDefinition(context: Context, upload: Upload): TaskInfo {
+  const spec = versionOf(upload.spec);
+  const amendment = parseAmendment(spec.name, amendmentText(context, spec.name));
+  return amended(withSecrets(derive(spec, spec.name, hashOf(spec)), upload), amendment);
+}
+
+/** A replica that only follows its volume to another agent stays completed. */
+function keepCompletions(context: Context, { wanted }: Service, desired: readonly DesiredTask[]): void {
+  const definitions = new Map(desired.map((one) => [one.replica, one]));
+  for (const { id, replica } of wanted) {
+    const [completion, next] = [readCompletion(context, id), definitions.get(replica)];
+    if (completion?.holds && next && followsVolume(readDefinition(context, id), parseJson(next.definition)))
+      writeCompletion(context, next.task, completion);
+  }
+}
+
+/** Keeps the version that an update replaces, for a rollback and for the history of images. */
+async function keepOldVersion(
+  context: Context,
+  service: Service,
+  desired: readonly DesiredTask[],
+  next: TaskInfo | undefined,
+  scalesByLoad: boolean,
+): Promise<void> {
+  const { name } = service;
+  const hashes = new Set(desired.map(({ hash }) => hash));
+  keepPrevious(
+    context,
+    scalesByLoad ? service : inUse(service),
+    await context.launcher.view(0, name),
+    next,
+    hashes,
+  );
+  const [served] = readPrevious(context, name);
+  await noteOutcome(context, service, served, next);
+  if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
+}
+
+/** A task for each replica. One that this master has with the same hash stays. */
+function desiredTasksOf(
+  service: Service,
+  definition: TaskInfo,
+  count: number,
+  generation: number,
+): DesiredTask[] {
+  const hash = labelOf(definition, "definition") ?? "-";
+  const installedTask = taskFinder(service);
+  return Array.from({ length: count }, (_, index): DesiredTask => {
+    const replica = `${service.name}-${index + 1}`;
+    const found = installedTask(replica, hash);
+    if (found !== undefined) return { replica, task: found, hash };
+    const task = `${replica}-${generation}`;
+    return { replica, task, hash, definition: JSON.stringify({ ...definition, task_id: { value: task } }) };
+  });
+}
+
+/** Whether the first replica gets another definition than the one that this host wants. */
+function isUpdate({ name, wanted }: Service, desired: readonly DesiredTask[]): boolean {
+  const isFirst = ({ replica }: { replica: string }): boolean => replica === `${name}-1`;
+  const [old, next] = [wanted.find(isFirst), desired.find(isFirst)];
+  return old !== undefined && next !== undefined && old.hash !== next.hash;
+}

@@ -1,0 +1,87 @@
+/** The content that a deploy uploads for a service or a job. */
+import { createHash } from "crypto";
+import type { Installation, Owner, Secrets, Upload } from "../../../lib/contracts/requests/deploys";
+import type { Handler } from "../api/handler";
+import { parseJson, type TaskInfo, type Variable } from "../model/definition";
+import { storeArchive } from "../model/task-files";
+import type { Host } from "../system/ports";
+import { changing, Failure, requireName } from "./command";
+
+interface Sender {
+  readonly name: string;
+  readonly owner?: Owner;
+}
+
+/** Two stacks may deploy the same task at once. */
+function heldFile({ paths }: Host, { name, owner }: Sender): string {
+  return `${paths.run}/${requireName(name)}.${sha256(owner?.id ?? "").slice(0, 16)}.held`;
+}
+
+export const holdSecrets: Handler<"hold-secrets"> = {
+  isHosted: () => true,
+  async run(context, params) {
+    context.files.makeFolder(context.paths.run, 0o755);
+    context.files.write(heldFile(context, params), JSON.stringify(params.secrets), 0o600);
+  },
+};
+
+export function heldSecrets(host: Host, sender: Sender): Secrets | undefined {
+  return parseJson<Secrets>(host.files.read(heldFile(host, sender)));
+}
+
+/** An interrupted deploy may have left one. */
+export function dropHeldSecrets(host: Host, sender: Sender): void {
+  host.files.remove(heldFile(host, sender));
+}
+
+/** Runs an installation with the lock of its task. It gets a function that returns the whole upload. */
+export function withUpload(
+  host: Host,
+  installation: Installation & Sender,
+  install: (upload: () => Upload) => Promise<void>,
+): Promise<void> {
+  const { name, upload, hasHeldSecrets } = installation;
+  const whole = (): Upload => {
+    const held = hasHeldSecrets ? heldSecrets(host, installation) : {};
+    if (held === undefined)
+      throw new Failure(`${name}: this master has lost its secrets, as at a reboot; deploy again`);
+    return { ...upload, secrets: { ...upload.secrets, ...held } };
+  };
+  return changing(host, name, () => install(whole).finally(() => dropHeldSecrets(host, installation)));
+}
+
+export function requireGeneration(generation: number): number {
+  if (!/^\d{14}$/.test(`${generation}`))
+    throw new Failure(`a generation is a time like 20261224020000, got ${JSON.stringify(generation)}`);
+  return generation;
+}
+
+/** Gives a definition the uploaded values of its secrets. Secrets that AWS keeps remain references, which `fetch-secrets` resolves. */
+export function withSecrets(definition: TaskInfo, upload: Upload): TaskInfo {
+  const { command } = definition;
+  if (command?.environment?.variables === undefined) return definition;
+  const values = new Map(Object.entries(upload.secrets ?? {}));
+  const variables = command.environment.variables.map((variable): Variable => {
+    if (variable.type !== "SECRET" || variable.secret !== undefined) return variable;
+    const data = values.get(variable.name);
+    if (typeof data !== "string")
+      throw new Failure(`the deploy uploaded no value for the secret ${variable.name}; deploy again`);
+    return { ...variable, secret: { type: "VALUE", value: { data } } };
+  });
+  return { ...definition, command: { ...command, environment: { ...command.environment, variables } } };
+}
+
+/** Stores the files that the tasks of a definition mount. */
+export function installFiles(
+  host: Host,
+  name: string,
+  definition: TaskInfo | undefined,
+  upload: Upload,
+): void {
+  if (!storeArchive(host, name, definition, upload.archive))
+    throw new Failure(`${name}: the uploaded files are missing or damaged; deploy again`);
+}
+
+export function sha256(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}

@@ -1,0 +1,30 @@
+/** The files with which a master is replaced. */
+import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import { parseJson } from "../model/definition";
+import type { Host } from "../system/ports";
+
+type Store = Pick<Host, "files" | "paths">;
+
+/** If the replacement fails, runs start again after this time, in seconds. */
+const HOLD_SEC = 1800;
+
+const holdFile = ({ paths }: Store): string => `${paths.run}/held-jobs`;
+
+export const handOverFile = ({ paths }: Store, name: string): string => `${paths.handOver}/${name}`;
+
+/** Undefined unless a master was replaced, and no deploy has installed this service or job since. */
+export function readHandOver(host: Store, name: string): HandOver | undefined {
+  return parseJson<HandOver>(host.files.read(handOverFile(host, name)));
+}
+
+/** Keeps this master from starting runs, because its successor would not learn of them. */
+export function holdJobs(host: Host): void {
+  host.files.write(holdFile(host), `${host.clock.now() + HOLD_SEC}\n`);
+}
+
+export function areJobsHeld(host: Host): boolean {
+  return host.clock.now() < Number(host.files.read(holdFile(host)) ?? 0);
+}
+
+/** Names the generation of a service that a deploy has installed, and has left down. Nothing waits for it then. */
+export const leftDownFile = ({ paths }: Store, name: string): string => `${paths.run}/${name}.left-down`;

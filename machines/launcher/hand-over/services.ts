@@ -1,0 +1,87 @@
+/** Passes the records of a service on, and takes them over. */
+import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
+import type { Completion, HandOver } from "../../../lib/contracts/hand-over-format";
+import type { Scale } from "../../../lib/contracts/scale-format";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
+import type { Context } from "../commands/command";
+import { pausedFile, unstartedFile } from "../commands/services/service-files";
+import type { DesiredTask } from "../commands/services/wanted";
+import { readCompletion, writeCompletion } from "../model/completion";
+import { servedFile, type Service } from "../model/declared";
+import { writeScale } from "../model/scale";
+import { currentPinWord } from "../pins/current";
+import { serveScales } from "../scaling/commands";
+import type { Host } from "../system/ports";
+import { readHandOver } from "./files";
+
+/** The state of a service that a deploy keeps, because it installs the same version after a master was replaced. */
+export interface Kept extends Pick<HandOver, "pausedAt">, NonNullable<HandOver["service"]> {}
+
+export function serviceHandOver(host: Host, service: Service): HandOver {
+  const { name, wanted, isPaused, pausedAt, scale, hasServed } = service;
+  const completions = Object.fromEntries(
+    wanted.map(({ id, replica }) => [replica, readCompletion(host, id)]),
+  );
+  return {
+    name,
+    hash: wanted[0]?.hash ?? "-",
+    pin: currentPinWord(host, name),
+    // After `--no-start`, the next deploy is meant to start it.
+    pausedAt: isPaused && !host.files.exists(unstartedFile(host, name)) ? pausedAt : undefined,
+    service: { completions, scale, hasServed },
+  };
+}
+
+/** Undefined for any other deploy. A master that has the service keeps its own state, which may be newer. */
+export async function keptState(
+  context: Context,
+  service: Service,
+  declared: readonly DesiredTask[],
+  { autoscaling, staysStopped }: ServiceOptions & Pick<TaskSpec, "autoscaling">,
+): Promise<Kept | undefined> {
+  const handed = readHandOver(context, service.name);
+  if (handed === undefined || staysStopped) return undefined;
+  const old = service.wanted.length > 0 ? serviceHandOver(context, service) : handed;
+  if (old.service === undefined || old.hash !== declared[0]?.hash) return undefined;
+  const isDeclared = (scale: Scale | undefined): boolean =>
+    scale?.declared === declared.length && JSON.stringify(scale.policy) === JSON.stringify(autoscaling);
+  const { scale } = old.service;
+  // Another project may deploy long after the replacement, and the other masters may have started the service since.
+  const isStarted = old === handed && (await runsSince(context, service.name, old.pausedAt));
+  return {
+    ...old.service,
+    scale: isDeclared(scale) ? scale : undefined,
+    pausedAt: isStarted ? undefined : old.pausedAt,
+  };
+}
+
+async function runsSince({ launcher }: Context, name: string, time: number | undefined): Promise<boolean> {
+  if (time === undefined) return false;
+  return (await launcher.view(0, name)).tasks.some(({ isLive, startedAt }) => isLive && startedAt > time);
+}
+
+/** Writes that state. Call it before the tasks are wanted, so that none starts in between. */
+export async function keepState(
+  context: Context,
+  name: string,
+  { completions, scale, hasServed, pausedAt }: Kept,
+  desired: readonly DesiredTask[],
+): Promise<void> {
+  const { files } = context;
+  for (const { replica, task } of desired) {
+    const completion = completions[replica];
+    if (completion !== undefined) writeCompletion(context, task, completion);
+  }
+  if (hasServed) files.write(servedFile(context, name), "");
+  if (pausedAt !== undefined) files.write(pausedFile(context, name), `${pausedAt}\n`);
+  if (scale === undefined) return;
+  await serveScales(context);
+  writeScale(context, name, scale);
+}
+
+/** Whether the service was stopped by hand, has failed for good, or has completed although it should serve requests. */
+export function staysDown({ pausedAt, completions }: Kept, isRouted: boolean): boolean {
+  const isDown = (one?: Completion): boolean =>
+    one?.failure !== undefined || (isRouted && one?.holds === true);
+  return pausedAt !== undefined || Object.values(completions).some(isDown);
+}

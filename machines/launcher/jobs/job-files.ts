@@ -1,0 +1,108 @@
+/**
+ * The jobs that deploys have installed on this master. The folder `jobs` has:
+ *
+ * - `JOB.json`: its definition, with its spec and its secrets.
+ * - `JOB.job`: a `JobRecord`.
+ * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
+ * - `JOB.former`: the hashes that its definition had before it moved, one a line.
+ * - `JOB.paused`: no run may start, while its volumes are restored or moved.
+ * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
+ *
+ * For commands, the process also writes why runs do not start: see `statusFiles`.
+ */
+import type { JobSettings } from "../../../lib/contracts/task-spec";
+import { parseJson } from "../model/definition";
+import type { Host } from "../system/ports";
+import { parseRuns, type Run } from "./runs";
+
+/** The settings by which the launcher decides when a job runs. It has no secret. */
+export interface JobRecord extends JobSettings {
+  readonly hash: string;
+  /** The time of the deploy that changed it last, in seconds since 1970. */
+  readonly declaredAt: number;
+}
+
+/** Stands for a damaged record. No run starts then. */
+const DAMAGED: JobRecord = {
+  hash: "-",
+  declaredAt: NaN,
+  tries: NaN,
+  timeLimitSec: NaN,
+  startTimeoutSec: NaN,
+  timeZone: "UTC",
+};
+
+export interface Job extends JobRecord {
+  readonly name: string;
+  /** The time of the last run that was asked for, as in the id of a task, or 0. */
+  readonly asked: number;
+  /** The newest first. */
+  readonly runs: readonly Run[];
+  readonly refusal?: Refusal;
+}
+
+/** When this master could not start a run, and why. */
+export interface Refusal {
+  readonly at: number;
+  readonly why: string;
+}
+
+type Reader = Pick<Host, "files" | "paths">;
+
+export function jobFile(
+  { paths }: Reader,
+  job: string,
+  kind: "json" | "job" | "asked" | "former" | "paused" | "runs",
+): string {
+  return `${paths.jobs}/${job}.${kind}`;
+}
+
+export function isPaused(host: Reader, job: string): boolean {
+  return host.files.exists(jobFile(host, job, "paused"));
+}
+
+/** A deploy accepts a run with one of these hashes like a run of the installed definition. */
+export function formerHashes(host: Reader, job: string): string[] {
+  return host.files.read(jobFile(host, job, "former"))?.match(/\S+/g) ?? [];
+}
+
+export function writeFormerHashes(host: Reader, job: string, hashes: readonly string[]): void {
+  if (hashes.length === 0) host.files.remove(jobFile(host, job, "former"));
+  else host.files.write(jobFile(host, job, "former"), `${hashes.join("\n")}\n`);
+}
+
+/** The files about jobs that a reboot removes. */
+export function statusFiles({ paths }: Reader) {
+  const folder = `${paths.run}/jobs`;
+  return {
+    folder,
+    /** Why no run of any job starts, or an empty line. */
+    waits: `${folder}/waits`,
+    metrics: `${folder}/metrics`,
+    folderOf: (job: string) => `${folder}/${job}`,
+    refusal: (job: string) => `${folder}/${job}/refusal`,
+  };
+}
+
+export function jobNames({ files, paths }: Reader): string[] {
+  const names = files.list(paths.jobs).filter((file) => file.endsWith(".job"));
+  return names.map((file) => file.slice(0, -".job".length));
+}
+
+/**
+ * Undefined if this master has no such job.
+ *
+ * @param runs its record, if the caller has that already
+ */
+export function readJob(host: Reader, name: string, runs?: readonly Run[]): Job | undefined {
+  const line = host.files.read(jobFile(host, name, "job"));
+  if (line === undefined) return undefined;
+  const refusal = /^(\d+) (.*)/.exec(host.files.read(statusFiles(host).refusal(name)) ?? "");
+  return {
+    ...(parseJson<JobRecord>(line) ?? DAMAGED),
+    name,
+    asked: Number(host.files.read(jobFile(host, name, "asked"))) || 0,
+    runs: runs ?? parseRuns(host.files.read(jobFile(host, name, "runs"))),
+    refusal: refusal === null ? undefined : { at: Number(refusal[1]), why: refusal[2] ?? "" },
+  };
+}

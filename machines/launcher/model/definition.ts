@@ -1,0 +1,42 @@
+import { LABELS, type Label, type TaskInfo } from "../../../lib/contracts/definition-format";
+
+export * from "../../../lib/contracts/lifecycle-format";
+export * from "../../../lib/contracts/definition-format";
+
+/** Undefined for a text that is missing or damaged. */
+export function parseJson<T>(text: string | undefined): T | undefined {
+  try {
+    return text === undefined ? undefined : ((JSON.parse(text) as T | null) ?? undefined);
+  } catch {
+    return undefined;
+  }
+}
+
+export function labelIn(
+  labels: readonly Partial<Label>[] | undefined,
+  name: keyof typeof LABELS,
+): string | undefined {
+  return valueIn(labels, LABELS[name]);
+}
+
+export function valueIn(labels: readonly Partial<Label>[] | undefined, key: string): string | undefined {
+  return labels?.find((label) => label.key === key)?.value;
+}
+
+export function labelOf(definition: TaskInfo | undefined, name: keyof typeof LABELS): string | undefined {
+  return labelIn(definition?.labels?.labels, name);
+}
+
+export function imageOf(definition: TaskInfo | undefined): string | undefined {
+  return definition?.container?.mesos?.image?.docker?.name;
+}
+
+/** The names of the resources for the volumes of a task. Only the agent with a volume offers its resource. */
+export function volumeResources(resources: TaskInfo["resources"]): string[] {
+  return resources.map(({ name }) => name).filter((name) => name.startsWith("volume-"));
+}
+
+/** Whether AWS keeps secrets of a definition, whose values must be fetched before each start. */
+export function hasStoredSecrets({ command }: TaskInfo): boolean {
+  return command?.environment?.variables?.some(({ secret }) => secret?.type === "REFERENCE") ?? false;
+}

@@ -1,0 +1,72 @@
+/** Decides which agent gets the credentials of which role. It keeps nothing, so any master can answer. */
+import { BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
+import { Aws } from "../aws/aws";
+import { assumeRole, type RoleAnswer } from "../aws/sts";
+import type { Launcher } from "../daemon/part";
+import type { RoleRequest } from "../feed/messages";
+import { jobFile } from "../jobs/job-files";
+import { parseJson, type TaskInfo, valueIn } from "../model/definition";
+import { isName } from "../model/ids";
+import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../model/mesos-json";
+import { NO_LEADER } from "../model/view";
+import type { Host } from "../system/ports";
+import { ROLE_LABEL, roleOf, sessionOf } from "./definition";
+
+interface Grant {
+  readonly arn: string;
+  /** Of the service or job. */
+  readonly name: string;
+}
+
+export class RoleIssuer {
+  private readonly aws: Aws;
+
+  constructor(private readonly launcher: Pick<Launcher, "host" | "state" | "refresh">) {
+    this.aws = new Aws(launcher.host);
+  }
+
+  /** @param caller the address from which the connection comes. All nodes know the feed's secret, so only this tells them apart */
+  public async answer(request: RoleRequest, caller: string): Promise<RoleAnswer> {
+    let grant = this.grantFor(request, caller);
+    if (grant === undefined) {
+      // A container that is just starting is not in the last view.
+      await this.launcher.refresh();
+      grant = this.grantFor(request, caller);
+    }
+    if (grant !== undefined) return assumeRole(this.aws, grant.arn, grant.name);
+    if (this.launcher.state === undefined) return { problem: NO_LEADER };
+    return { problem: `the masters know no such task with a role on the agent ${caller}` };
+  }
+
+  private grantFor(request: RoleRequest, caller: string): Grant | undefined {
+    const { host, state } = this.launcher;
+    // A machine that is gone may still be listed, with an address that a new one has now.
+    const agent = state?.slaves?.find(
+      ({ pid, active, deactivated }) => (active || deactivated) && hostOf(endpointOf(pid)) === caller,
+    );
+    if (state === undefined || agent === undefined) return undefined;
+    return "backupJob" in request
+      ? grantOfBackup(host, agent, request.backupJob)
+      : grantOfContainer(state, agent, request.container);
+  }
+}
+
+function grantOfContainer(state: MasterState, agent: AgentJson, container: string): Grant | undefined {
+  const task = state.frameworks
+    ?.flatMap(({ tasks = [] }) => tasks)
+    .filter((one) => one.slave_id === agent.id && isLive(one.state))
+    .find(({ statuses }) => statuses?.some((one) => one.container_status?.container_id?.value === container));
+  const arn = valueIn(task?.labels, ROLE_LABEL);
+  const name = sessionOf(task?.id);
+  return arn && name ? { arn, name } : undefined;
+}
+
+/** `restore` runs restic outside any task. Only the agent that runs the job's backups gets its role for that. */
+function grantOfBackup(host: Host, { resources = {} }: AgentJson, name: string): Grant | undefined {
+  const job = isName(name) ? parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json"))) : undefined;
+  const runsThere = job?.resources.some(
+    (one) => one.name.startsWith(BACKUP_RESOURCE) && one.name in resources,
+  );
+  const arn = job && roleOf(job);
+  return arn && runsThere ? { arn, name } : undefined;
+}

@@ -1,0 +1,100 @@
+import { MOST_REPLICAS, type ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
+import { type Handler, Refusal } from "../api/handler";
+import { linkAsset } from "../commands/assets";
+import { changing, type Context, Failure, requireName } from "../commands/command";
+import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
+import { releaseRoutes } from "../commands/services/wanted";
+import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
+import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
+import { secondsOf } from "../model/ids";
+import { isSettled } from "../model/view";
+import { readVolumeUse } from "../model/volume-use";
+import { applyScale } from "./apply";
+import { choiceOf, withChoice } from "./choices";
+import { obstaclesOf, type Request } from "./obstacles";
+
+function checked(numbers: ReplicaNumbers): [name: string, replicas: number][] {
+  return Object.entries(numbers).map(([name, replicas]) => {
+    if (Number.isInteger(replicas) && replicas >= 0 && replicas <= MOST_REPLICAS)
+      return [requireName(name), replicas];
+    throw new Refusal(
+      "bad-request",
+      `${name} must have 0 to ${MOST_REPLICAS} replicas, got ${JSON.stringify(replicas)}`,
+    );
+  });
+}
+
+export const checkScale: Handler<"check-scale"> = {
+  async run(context, { numbers }) {
+    const view = await context.launcher.view(0);
+    if (!isSettled(view, context.clock.now(), context.periods))
+      throw new Failure("no master leads, or the new leader still lacks agents; try again in a minute");
+    const requests = checked(numbers).map(([name, replicas]): Request => {
+      const service = deployed(context, name);
+      requireCurrent(context, service.wanted, view);
+      const definition = readDefinition(context, service.wanted[0]?.id ?? "");
+      const use = definition
+        ? readVolumeUse(context, service.name, definition, replicas)
+        : new Map<string, string[]>();
+      return { service, replicas, use };
+    });
+    const services = requests.map(({ service }) => ({
+      name: service.name,
+      replicas: service.isPaused ? 0 : replicaCount(service),
+      declared: service.scale?.declared ?? service.wanted.length,
+      scalesByLoad: service.scale?.policy !== undefined,
+    }));
+    // The caller takes the latest of all masters, so no wrong clock can put changes in the wrong order.
+    const changes = requests.flatMap(({ service: { scale, wanted } }) => [
+      scale?.at ?? 0,
+      secondsOf(wanted[0]?.declaredAt ?? 0),
+    ]);
+    const time = Math.max(Math.floor(context.clock.now()), ...changes.map((at) => at + 1));
+    return { time, services, obstacles: obstaclesOf(requests, view) };
+  },
+};
+
+export const scaleServices: Handler<"scale"> = {
+  async run(context, { numbers, time }) {
+    const changes = checked(numbers);
+    if (!Number.isInteger(time)) throw new Refusal("bad-request", "a scale needs the time from check-scale");
+    await serveScales(context);
+    for (const [name, replicas] of changes) {
+      await changing(context, name, async () => {
+        const service = deployed(context, name);
+        requireUndamaged(service);
+        // It may have come from another master already.
+        const scale = withChoice(service, {
+          ...choiceOf(service, replicas, 0, "by hand"),
+          at: time,
+        });
+        if (scale === undefined && replicaCount(service) !== replicas)
+          throw new Failure(`${name} was deployed or scaled meanwhile; try again`);
+        // First, because the new number changes them.
+        if (replicas > 0) await releaseRoutes(context, name);
+        if (scale !== undefined) await applyScale(context, service, scale);
+        if (replicas > 0) context.files.remove(pausedFile(context, name));
+        await context.launcher.reload(
+          name,
+          service.wanted.slice(replicaCount(service)).map(({ id }) => id),
+        );
+      });
+    }
+  },
+};
+
+/** Publishes the numbers of replicas through Mesos. With one master, only monitoring reads them. */
+export async function serveScales(context: Context): Promise<void> {
+  if (!(await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))))
+    context.log(
+      "warning: the Mesos master on this host cannot tell other masters and monitoring how services are scaled",
+    );
+}
+
+function deployed(context: Context, name: string): Service {
+  const service = readService(context, name);
+  if (isJob(context, name)) throw new Failure(`${name} is a job, which has no replicas`);
+  if (service.wanted.length === 0)
+    throw new Failure(`${name}: this master has no definition of it; deploy it`);
+  return service;
+}

@@ -1,0 +1,217 @@
+/** Updates the services of an application as a whole. Each master does the same with its own files. */
+import type { ApplicationDeploy, Fate } from "../../../lib/contracts/requests/deploys";
+import { PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
+import { changing, type Context, Failure, holding } from "../commands/command";
+import { outgoingServices } from "../commands/services/outgoing";
+import { isJob, unstartedFile } from "../commands/services/service-files";
+import { hasCompleted, readService, type Service } from "../model/declared";
+import type { Host } from "../system/ports";
+import {
+  type ApplicationUpdate,
+  readApplication,
+  readUpdate,
+  type ServiceUpdate,
+  updateFile,
+  writeApplication,
+  writeUpdate,
+} from "./records";
+import { rollbackObstacle } from "./rollback";
+import {
+  continueUpdate,
+  currentUpdate,
+  repeatUpdate,
+  requireNoFailure,
+  undoUpdate,
+  wantedDefinitions,
+  writesToVolume,
+} from "./service";
+import { SLOW_SEC, slowStarter } from "./slow-start";
+
+type Deploy = Pick<ApplicationUpdate, "deploy" | "versions">;
+
+const changingApplication = <T>(host: Host, name: string, change: () => Promise<T>): Promise<T> =>
+  holding(host, `${name}.application`, change);
+
+/**
+ * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone.
+ *
+ * @param next the service that is about to be installed, or the job that is about to run
+ * @throws Failure if that is a job, and the deploy has been undone
+ */
+export function beginDeploy(
+  context: Context,
+  { name: application, deploy, versions }: ApplicationDeploy,
+  next: string | undefined,
+): Promise<void> {
+  return changingApplication(context, application, async () => {
+    const names = Object.keys(versions);
+    let whole = readApplication(context, application);
+    if (whole?.deploy !== deploy) {
+      const removed = [...(whole?.removed ?? []), ...Object.keys(whole?.versions ?? {})].filter(
+        (name) => !names.includes(name) && name !== whole?.failed,
+      );
+      const unfinished = whole && continues({ deploy, versions }, whole) ? whole.deploy : undefined;
+      for (const [name, version] of Object.entries(versions))
+        await changing(context, name, async () => {
+          if (unfinished !== undefined) continueUpdate(context, name, unfinished, deploy);
+          if (name !== next) await repeatUpdate(context, name, version, deploy);
+        });
+      const jobs = whole?.jobs.filter((name) => name !== whole?.failed) ?? [];
+      whole = { deploy, versions, removed, jobs, added: whole?.added, deferred: whole?.deferred };
+      writeApplication(context, application, whole);
+    }
+    if (next === undefined) return;
+    if (whole.deferred?.[next] !== undefined) {
+      whole = { ...whole, deferred: { ...whole.deferred, [next]: undefined } };
+      writeApplication(context, application, whole);
+    }
+    if (names.includes(next)) return noteService(context, application, whole, next);
+    if (!isJob(context, next)) return;
+    requireNoFailure(context, next, application);
+    writeApplication(context, application, { ...whole, jobs: [...new Set([...whole.jobs, next])] });
+  });
+}
+
+/** Leaves the wait for a service's health to later steps. Terraform counts it as deployed, so the masters must undo and repeat it. */
+export function deferWait(host: Host, application: string, name: string, limitSec: number): Promise<void> {
+  return changingApplication(host, application, async () => {
+    const whole = readApplication(host, application);
+    if (whole === undefined) return;
+    writeApplication(host, application, { ...whole, deferred: { ...whole.deferred, [name]: limitSec } });
+    await changing(host, name, async () => {
+      const update = currentUpdate(host, readService(host, name));
+      if (update !== undefined) writeUpdate(host, name, { ...update, isRepeated: true });
+    });
+  });
+}
+
+/** Whether a deploy takes over the updates that the last one has left, as after Ctrl-C. A deploy of named services stands alone. */
+function continues({ deploy, versions }: Deploy, last: Deploy): boolean {
+  if ([deploy, last.deploy].some((id) => id.startsWith(PARTIAL_DEPLOY))) return false;
+  return Object.keys(versions).every((name) => last.versions[name] === versions[name]);
+}
+
+/** Notes a service that may be a migration. Most servers of a Compose file may complete too, so only a completion shows that. */
+function noteService(host: Host, application: string, whole: ApplicationUpdate, name: string): void {
+  const { installed } = readService(host, name);
+  const including = (names: readonly string[] = []): string[] => [...new Set([...names, name])];
+  if (installed.length === 0 || host.files.exists(unstartedFile(host, name)))
+    writeApplication(host, application, { ...whole, added: including(whole.added) });
+  else if (whole.failed === undefined && installed.some(hasCompleted))
+    writeApplication(host, application, { ...whole, jobs: including(whole.jobs) });
+}
+
+export function requireNotUndone(host: Host, name: string): void {
+  const { undone, cause } = readUpdate(host, name) ?? {};
+  if (undone) throw new Failure(`${name} was rolled back, because ${cause}; fix that, and deploy again`);
+}
+
+/**
+ * Forgets the previous versions, with their secrets.
+ *
+ * @throws Failure if the masters have undone an update while no step was waiting for it
+ */
+export function endDeploy(host: Host, application: string): Promise<void> {
+  return changingApplication(host, application, async () => {
+    const whole = readApplication(host, application);
+    if (whole === undefined) return;
+    const names = Object.keys(whole.versions);
+    for (const name of names) requireNotUndone(host, name);
+    for (const name of names)
+      await changing(host, name, async () => host.files.remove(updateFile(host, name)));
+    writeApplication(host, application, { ...whole, jobs: [], added: [], removed: [], deferred: undefined });
+  });
+}
+
+/**
+ * Rolls back the other services that a deploy has updated, where that is safe. It leaves the failed one to the caller. A wait may
+ * outlive its interrupted deploy, so nothing happens once another deploy has begun.
+ *
+ * @param verdict why the failed one keeps its new version, if another master has found that
+ */
+export function undoDeploy(
+  context: Context,
+  application: string,
+  failed: string,
+  deploy: string | undefined,
+  verdict?: string,
+): Promise<Fate[]> {
+  return changingApplication(context, application, async () => {
+    const whole = readApplication(context, application);
+    if (whole === undefined || whole.deploy !== deploy) return [];
+    const own = await changing(context, failed, () => giveUp(context, failed, whole, verdict));
+    if (whole.failed !== undefined && whole.failed !== failed) return own;
+    const common =
+      own.length > 0
+        ? `${failed} cannot roll back`
+        : (commonObstacle(context, whole, failed) ?? (await startObstacle(context, whole, failed)));
+    if (common === undefined) writeApplication(context, application, { ...whole, failed });
+    // An update that the masters have repeated has no other step that would undo it.
+    const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
+    const others = Object.keys(whole.versions).filter((name) => name !== failed || !isLeft);
+    const returns = others.map((name) =>
+      changing(context, name, async (): Promise<Fate[]> => {
+        const service = readService(context, name);
+        const update = currentUpdate(context, service);
+        if (update?.deploy !== whole.deploy || !update.hasServed) return [];
+        let obstacle = name === failed ? undefined : (common ?? ownObstacle(context, service, update));
+        if (obstacle === undefined && !(await undoUpdate(context, service, update, `${failed} has failed`)))
+          obstacle = "its files are damaged on a master";
+        return [{ name, limitSec: update.limitSec, obstacle }];
+      }),
+    );
+    return [...own, ...(await Promise.all(returns)).flat()];
+  });
+}
+
+/** Terraform repeats the update of a service that has failed, so the masters must not. The result is empty unless it cannot roll back. */
+async function giveUp(
+  context: Context,
+  name: string,
+  { deploy }: ApplicationUpdate,
+  verdict: string | undefined,
+): Promise<Fate[]> {
+  const [service, update] = [readService(context, name), readUpdate(context, name)];
+  if (update?.deploy !== deploy) return [];
+  if (update.undone !== undefined && !update.isRepeated)
+    writeUpdate(context, name, { ...update, undone: undefined });
+  if (currentUpdate(context, service) === undefined) return [];
+  const obstacle = verdict ?? (await rollbackObstacle(context, service));
+  return obstacle === undefined ? [] : [{ name, limitSec: update.limitSec, obstacle }];
+}
+
+function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): string | undefined {
+  const { jobs, added = [], removed, versions, deploy } = whole;
+  const completed = Object.keys(versions).filter(
+    (name) =>
+      (added.includes(name) || readUpdate(host, name)?.deploy === deploy) &&
+      readService(host, name).installed.some(hasCompleted),
+  );
+  const job = [...jobs, ...completed].find((name) => name !== failed);
+  if (job !== undefined) return `${job} may have migrated the data`;
+  const gone = removed.find((name) => !outgoingServices(host).includes(name));
+  return gone && `the previous one may need ${gone}, which is removed`;
+}
+
+/** The service that has failed may only have lacked the tables that another one is still creating. */
+async function startObstacle(
+  context: Context,
+  whole: ApplicationUpdate,
+  failed: string,
+): Promise<string | undefined> {
+  const wanted = Object.keys(whole.versions)
+    .filter((name) => name !== failed && readUpdate(context, name)?.deploy === whole.deploy)
+    .flatMap((name) => readService(context, name).wanted);
+  const { tasks } = await context.launcher.view(context.periods.VIEW_SEC);
+  const slow = slowStarter(tasks, wanted, context.clock.now(), SLOW_SEC);
+  return slow && `${slow.service} does not listen yet, and may be migrating the data`;
+}
+
+/** A service with a writable volume stays even if it is not healthy yet, because it may be converting its data. */
+function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
+  const [definition] = wantedDefinitions(host, service);
+  const doubt = service.hasPrevious ? "; it still rolls back if it fails itself" : "";
+  if (writesToVolume(definition)) return `that version may have written to its volume${doubt}`;
+  const hasNewFiles = before[0]?.spec?.uploads !== definition?.spec?.uploads;
+  return hasNewFiles ? `it mounts uploaded files${doubt}` : undefined;
+}

@@ -1,0 +1,131 @@
+import type { UpdateWait } from "../../../lib/contracts/requests/deploys";
+import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
+import { changing, Failure } from "../commands/command";
+import { outgoingServices } from "../commands/services/outgoing";
+import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
+import type { Service, Wanted } from "../model/declared";
+import { readRecord } from "../model/record";
+import { hasRoom } from "../model/room";
+import type { View } from "../model/view";
+import type { Host } from "../system/ports";
+import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
+import { currentUpdate, wantedDefinitions } from "./service";
+import { hasRunFor, imageCheckText, unhealthyWriter, SLOW_SEC, slowStarter } from "./slow-start";
+
+/** A view may show the room as taken before it shows the task that has taken it. */
+const CRAMPED_SEC = 3;
+
+/** Ends a wait before the service runs. Any other `Failure` counts as `failed`. */
+export class WaitEnd extends Failure {
+  constructor(
+    public readonly outcome: "started" | "blocked" | "failed" | "unfinished",
+    message: string,
+    public readonly report?: ReplicaReport,
+    public readonly isRefused?: true,
+  ) {
+    super(message);
+  }
+}
+
+/** The update of a service for which a command waits, if it has one. */
+export class AwaitedUpdate {
+  private readonly update?: ServiceUpdate;
+  private crampedAt?: number;
+
+  /** @param service as it was when the wait began */
+  constructor(
+    private readonly host: Host,
+    private readonly service: Service,
+    private readonly wait: UpdateWait,
+  ) {
+    this.update = currentUpdate(host, service);
+  }
+
+  public get givesUp(): boolean {
+    return this.update?.givesUp ?? false;
+  }
+
+  /**
+   * @param followsRestart whether the service ran just before the wait, so that a stop since then counts too
+   * @throws Failure if the service has been stopped or replaced, or has returned to its previous version
+   */
+  public requireOngoing(followsRestart: boolean): void {
+    const { host, update } = this;
+    const { name, isPaused } = this.service;
+    if ((followsRestart || !isPaused) && host.files.exists(pausedFile(host, name)))
+      throw new Failure("it was stopped by hand meanwhile; to go on, start it or deploy again");
+    const [, hash, declaredAt] = host.files.read(wantedFile(host, `${name}-1`))?.split(" ") ?? [];
+    const [first] = this.service.wanted;
+    if (first?.number === 1 && Number(declaredAt) === first.declaredAt && hash !== first.hash)
+      throw new WaitEnd(
+        "unfinished",
+        "another deploy has replaced this version; to bring it back, deploy again",
+      );
+    // The record has all definitions, so it is read only after a change.
+    const generation = this.wait.generation ?? update?.generation;
+    if (generation === undefined || Number(declaredAt) === generation) return;
+    const last = readUpdate(host, name);
+    if (last?.cause !== undefined && last.generation === generation)
+      throw new Failure(last.failure ?? `it returns to its previous version, because ${last.cause}`);
+  }
+
+  /** @throws WaitEnd if the wait must end without a rollback, although a replica is not healthy */
+  public leaveIfStarting({ tasks }: View, isLate: boolean): void {
+    const { host } = this;
+    const { wanted } = this.service;
+    const now = host.clock.now();
+    const started =
+      this.wait.isStartEnough &&
+      tasks.find((task) => !task.isHealthy && hasRunFor(task, wanted, now, host.periods.STABLE_SEC));
+    if (started && !this.hasNewUploads())
+      throw new WaitEnd("started", `${started.replica} has started; the deploy waits for its health later`);
+    if (!isLate) return;
+    const hasCrashed = wanted.some(({ id }) => readRecord(host, id).failures > 0);
+    const seconds = hasCrashed ? SLOW_SEC : 0;
+    const [slow, unhealthy] = [slowStarter, unhealthyWriter].map((find) => find(tasks, wanted, now, seconds));
+    if (slow === undefined && unhealthy !== undefined)
+      throw new WaitEnd(
+        "unfinished",
+        `${imageCheckText(unhealthy)}. It may have written to its volume, so it keeps running, and there is no rollback`,
+      );
+    if (slow === undefined) return;
+    throw new WaitEnd(
+      "unfinished",
+      `${slow.replica} does not listen on port ${slow.closedPort} yet. It may be migrating its data, so it keeps running, ` +
+        "and gets requests once it listens; deploy again to go on waiting, or correct the port",
+    );
+  }
+
+  /** @throws WaitEnd if one of these replicas has lacked room for a while, which outgoing services may have */
+  public leaveIfBlocked({ agents }: View, absent: readonly Wanted[]): void {
+    const { host } = this;
+    if (!this.wait.reportsBlocks || outgoingServices(host).length === 0) return;
+    const isCramped = this.service.installed.some(
+      ({ id, resources }) =>
+        absent.some((one) => one.id === id) && !agents.some((agent) => hasRoom(agent, resources)),
+    );
+    this.crampedAt = isCramped ? (this.crampedAt ?? host.clock.elapsed()) : undefined;
+    if (this.crampedAt !== undefined && host.clock.elapsed() - this.crampedAt >= CRAMPED_SEC)
+      throw new WaitEnd(
+        "blocked",
+        `${this.service.name} has no room, so the services that this deploy removes stop now`,
+      );
+  }
+
+  /** No later step could undo an upload. */
+  private hasNewUploads(): boolean {
+    if (!this.update?.hasServed) return false;
+    const [definition] = wantedDefinitions(this.host, this.service);
+    return this.update.before[0]?.spec?.uploads !== definition?.spec?.uploads;
+  }
+
+  /** A deploy may report success a few seconds before the launcher forgets the previous version. */
+  public async confirm(): Promise<void> {
+    const { host, service } = this;
+    if (this.update === undefined || !host.files.exists(previousFile(host, service.name))) return;
+    await changing(host, service.name, async () => {
+      const update = currentUpdate(host, service);
+      if (update !== undefined) writeUpdate(host, service.name, { ...update, isConfirmed: true });
+    });
+  }
+}

@@ -1,0 +1,76 @@
+/** Handles a failed update. The master that has seen it gives a verdict, and the others follow that. */
+import type { Aftermath, FailureReport, Verdict } from "../../../lib/contracts/requests/deploys";
+import { changing, type Context } from "../commands/command";
+import { noteFailure } from "../commands/images/note-failure";
+import { isChangedAfter } from "../commands/services/wanted";
+import { readService } from "../model/declared";
+import { readArchive } from "../model/task-files";
+import { undoDeploy } from "./application";
+import { readUpdate, writeUpdate } from "./records";
+import { previousVersion, returnTo, rollbackObstacle } from "./rollback";
+import { currentUpdate, wantedDefinitions } from "./service";
+
+/** Seconds for which a rollback waits until the deploy has undone its uploads. The old version needs its files, which no master has. */
+const UNDO_UPLOADS_SEC = 45;
+
+export interface FailedUpdate {
+  readonly name: string;
+  readonly generation: number;
+  readonly reason: string;
+  /** Whether a deploy gets the verdict. */
+  readonly hasDeploy?: boolean;
+}
+
+/** Decides about a failed update, and rolls it back on this master if it may, together with its application. */
+export async function judgeFailure(context: Context, failed: FailedUpdate): Promise<Verdict> {
+  const { name, generation } = failed;
+  const verdict = await changing(context, name, () => judgeService(context, failed));
+  const update = readUpdate(context, name);
+  const isPostponed = update?.dueAt !== undefined && update.cause === undefined;
+  if (update?.generation !== generation || update.application === undefined || isPostponed) return verdict;
+  const obstacle = verdict.kind === "stays" ? verdict.obstacle : undefined;
+  return { ...verdict, others: await undoDeploy(context, update.application, name, update.deploy, obstacle) };
+}
+
+async function judgeService(context: Context, failed: FailedUpdate): Promise<Verdict> {
+  const { name, generation, reason } = failed;
+  const [service, common] = [readService(context, name), { generation, others: [] }];
+  const definitions = wantedDefinitions(context, service);
+  if (isChangedAfter(service, generation)) {
+    // The deploy may have lost its connection, and ask again.
+    const last = readUpdate(context, name);
+    if (last?.generation !== generation || !last.failure || isChangedAfter(service, generation + 1))
+      return { ...common, kind: "overtaken" };
+    const archive = readArchive(context, name, definitions[0]);
+    return { ...common, kind: "returns", version: { definitions, archive } };
+  }
+  const obstacle = await rollbackObstacle(context, service);
+  if (obstacle !== undefined) return { ...common, kind: "stays", obstacle };
+
+  const [version, update] = [previousVersion(context, service, generation), currentUpdate(context, service)];
+  if (version === undefined) return { ...common, kind: "returns" };
+  const hasNewUploads = version.definitions[0]?.spec?.uploads !== definitions[0]?.spec?.uploads;
+  if (hasNewUploads && failed.hasDeploy && update !== undefined) {
+    writeUpdate(context, name, { ...update, failure: reason, dueAt: context.clock.now() + UNDO_UPLOADS_SEC });
+    await context.launcher.reload(name);
+  } else await returnTo(context, service, version, generation, reason);
+  return { ...common, kind: "returns", version };
+}
+
+/** Follows the verdict of any master, this one included. A job or an installation that has failed has none. */
+export async function followFailure(
+  context: Context,
+  { name, application, verdict }: FailureReport,
+): Promise<Aftermath> {
+  const version = verdict?.kind === "returns" ? verdict.version : undefined;
+  let startsPrevious = false;
+  if (verdict === undefined || version === undefined) await noteFailure(context, name, verdict?.generation);
+  else
+    startsPrevious = await changing(context, name, () =>
+      returnTo(context, readService(context, name), version, verdict.generation),
+    );
+  const obstacle = verdict?.kind === "stays" ? verdict.obstacle : undefined;
+  const others =
+    application && (await undoDeploy(context, application.name, name, application.deploy, obstacle));
+  return { startsPrevious, others: others ?? [] };
+}

@@ -1,0 +1,36 @@
+import * as path from "node:path";
+import { readStateFile, resourceIds } from "../../client/stacks/backend";
+import { hasFiles, knownStacks } from "../../client/stacks/known-stacks";
+import { readManifest } from "../../client/stacks/manifest";
+import { stackFolder } from "../../client/stacks/stack-files";
+
+/**
+ * The stacks to destroy at the end of a simulation. With `--keep`, the user may have added, renamed or removed some.
+ *
+ * @param project folder of the copy, which has all states in files
+ * @param first the stacks that were deployed at the start
+ */
+export function stacksToDestroy(project: string, first: readonly string[]): readonly string[] {
+  const declared = declaredStacks(project) ?? first;
+  const idsOf = (name: string) => {
+    const state = readStateFile(path.join(project, `terraform.${name}.tfstate`));
+    return state === undefined ? [] : resourceIds(state);
+  };
+  const taken = new Set(declared.flatMap(idsOf));
+  // destroy refuses the name of any other stack that has left the program, and then destroys nothing
+  const removed = knownStacks(project)
+    .filter(({ name, backend }) => backend.type === "local" && hasFiles(stackFolder(project, name)))
+    .map(({ name }) => name)
+    .filter((name) => !idsOf(name).some((id) => taken.has(id)));
+  const deployed = [...declared, ...removed].filter((name) => idsOf(name).length > 0);
+  return [...new Set([...first.filter((name) => [...declared, ...deployed].includes(name)), ...deployed])];
+}
+
+/** The stacks of the last synth; undefined if it has failed. */
+function declaredStacks(project: string): string[] | undefined {
+  try {
+    return readManifest(project).map(({ name }) => name);
+  } catch {
+    return undefined;
+  }
+}

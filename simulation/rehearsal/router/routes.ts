@@ -1,0 +1,64 @@
+/** A route as `machines/agent/routes/routes.ts` describes it, with its task. */
+export interface Route {
+  readonly task: string;
+  readonly host?: string | null;
+  readonly path: string;
+  readonly port?: number;
+  readonly redirectTo?: string;
+  /** SHA-256 of the credentials of basic authentication. */
+  readonly login?: string;
+  readonly users?: readonly (readonly [name: string, hash: string])[];
+  readonly certificate?: string;
+  readonly page?: string;
+  readonly pathMatch?: "prefix" | "exact";
+  readonly taskPath?: string;
+  readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
+  readonly requestHeaders?: Readonly<Record<string, string>>;
+  readonly responseHeaders?: Readonly<Record<string, string>>;
+}
+
+/** Address and port of a replica. */
+export type Target = readonly [address: string, port: number];
+
+/** Reads lines `SERVICE JSON`, and returns their routes in the order in which the router tries them. */
+export function parseRoutes(text: string): Route[] {
+  const routes = [...text.matchAll(/^(\S+) (.+)$/gm)].flatMap(([, task = "", json = ""]) =>
+    (JSON.parse(json) as { routes: Route[] }).routes.map((route) => ({ ...route, task })),
+  );
+  const key = ({ host }: Route) => (host ? `${host.startsWith("*") ? 1 : 0}${host}` : "2");
+  return routes.sort((one, other) => {
+    if (key(one) === key(other)) return other.path.length - one.path.length;
+    return key(one) < key(other) ? -1 : 1;
+  });
+}
+
+/** The route of a request, by its header `Host` and its URL. */
+export function findRoute(routes: readonly Route[], header: string, url: string): Route | undefined {
+  const name = header.toLowerCase().replace(/\.?(:.*)?$/, "");
+  const names = [name, name.replace(/^[^.]+/, "*")];
+  const asked = url.replace(/\?.*/, "");
+  const takes = ({ path, pathMatch }: Route) =>
+    asked === path || (pathMatch !== "exact" && asked.startsWith(pathMatch === "prefix" ? path : `${path}/`));
+  return routes.find((route) => (!route.host || names.includes(route.host)) && takes(route));
+}
+
+/**
+ * The replicas that may get the requests of a route. While an update changes the only port of a task, each replica gets them at its own.
+ *
+ * @param replicas lines `SERVICE ADDRESS PORTS REPLICA`
+ */
+export function targetsOf({ task, port }: Route, routes: readonly Route[], replicas: string): Target[] {
+  if (port === undefined) return [];
+  return [...replicas.matchAll(/^(\S+) (\S+) (\S+) \S+$/gm)].flatMap(
+    ([, service, address = "", list = ""]): Target[] => {
+      const [first = 0, ...others] = list
+        .replace(/,[a-z]+\/\d+/g, "")
+        .split(",")
+        .map(Number);
+      if (service !== task) return [];
+      if ([first, ...others].includes(port)) return [[address, port]];
+      const isRouted = routes.some((route) => route.task === task && route.port === first);
+      return others.length > 0 || first === 0 || isRouted ? [] : [[address, first]];
+    },
+  );
+}
