@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** Variables that give npm this computer's cache and settings, although the lab has a home of its own. */
 export function npmSettings(): Record<string, string> {

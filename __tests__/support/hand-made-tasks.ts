@@ -1,6 +1,6 @@
 /** Tasks that a test installs on a master without a deploy. */
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The spec of a small task that runs a command on its agent, without an image. */
 export function shellTask(name: string, shellCommand: string, more: Partial<TaskSpec> = {}): TaskSpec {

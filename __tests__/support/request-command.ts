@@ -1,6 +1,6 @@
 /** Commands of sh with which a test sends a request on a master, as root. */
 import type { ParamsOf, RequestName } from "../../lib/contracts/requests";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 const ROOT = "/opt/cdktf-mesos/launcher";
 

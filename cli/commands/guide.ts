@@ -8,7 +8,7 @@ import { GuideRun } from "../guide/guide-run";
 import { type Guide, parseGuide } from "../guide/parse-guide";
 import { COMMAND } from "../../client/terminal/command-name";
 import { oncePerInterrupt } from "../../client/terminal/interrupt";
-import { readText } from "../../client/terminal/read-text";
+import { readText } from "../../lib/contracts/text-file";
 
 const require = createRequire(__filename);
 

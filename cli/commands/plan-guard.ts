@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
 import { COMMAND } from "../../client/terminal/command-name";
 import { progress } from "../../client/terminal/print";
-import { readText } from "../../client/terminal/read-text";
+import { readText } from "../../lib/contracts/text-file";
 
 const HELP = `
 A cluster needs a majority of its masters: of 3 masters one may be down, of 5 two, of 1 none. This command refuses a plan

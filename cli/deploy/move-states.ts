@@ -13,7 +13,7 @@ import {
 } from "../../client/stacks/backend";
 import { dataFolder, recordedBackend } from "../../client/stacks/data-folder";
 import { readStack, readStacksAround } from "../../client/stacks/stack-files";
-import { plural } from "../../client/terminal/plural";
+import { plural } from "../../lib/contracts/plural";
 import { progress } from "../../client/terminal/print";
 import { terraformIn } from "../../client/terraform/command-text";
 import { readStates, StateStore } from "../../client/terraform/state-store";

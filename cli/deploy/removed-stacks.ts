@@ -13,8 +13,8 @@ import {
 import type { ListedStack } from "../../client/stacks/manifest";
 import { stackFolder } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/command-name";
-import { plural } from "../../client/terminal/plural";
-import { shellWord } from "../../client/terminal/shell-word";
+import { plural } from "../../lib/contracts/plural";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../client/terraform/aws-environment";
 import { diagnosticsIn } from "../../client/terraform/diagnostics";
 import { TerraformFailure } from "../../client/terraform/run-terraform";

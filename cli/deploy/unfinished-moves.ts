@@ -9,7 +9,7 @@ import { outputsInLocalState } from "../../client/stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../client/stacks/stack-files";
 import { allResourcesOf, type Block, type Template, stepInput } from "../../client/stacks/template";
 import { progress } from "../../client/terminal/print";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { deployedClusters } from "./deployed-clusters";
 import { canLogInEarly } from "./early-login";
 import type { Session } from "./session";

@@ -10,7 +10,7 @@ import type { Ask } from "../../client/cluster/launcher/masters";
 import { LauncherError } from "../../client/cluster/launcher/session";
 import { onHost } from "../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../client/cluster/ssh/ssh-args";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** Runs a shell command on the master, and returns its output. */
 type Shell = (command: string) => Promise<string>;

@@ -3,7 +3,7 @@ import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
 import { COMMAND } from "../../client/terminal/command-name";
 import { progress } from "../../client/terminal/print";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { TerraformFailure } from "../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 import { closedGates, type Gate, gatesOf, storedState, throughGates } from "./gate";

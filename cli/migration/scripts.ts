@@ -5,7 +5,7 @@ import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { onHost } from "../../client/cluster/ssh/run";
 import { feed, startScript } from "../../client/cluster/ssh/stream";
 import { progress } from "../../client/terminal/print";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 const REMINDER_SEC = 30;
 

@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { expandHome, readKey } from "../../client/ssh-keys/read-key";
 import { type HeldKey, isSameKey } from "../../client/ssh-keys/user-agents";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** A file that may hold a key. */
 export interface KeyFile {

@@ -1,5 +1,5 @@
 import { type HeldKey, keysIn, userAgents } from "../../client/ssh-keys/user-agents";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { type ClusterOptions, keyPairName, regionName } from "./cluster-options";
 import type { AwsPlan, Workload } from "./cluster-plan";
 import { agentKey, keyFile, keysAmong, projectKey, type ProjectKey } from "./key-file";

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import type { Remedy } from "../../lib/compose/remedies";
 import { parser } from "../command-line/parsers";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The flags as they were parsed. */
 export type ServiceFlags = { readonly [Kind in Remedy["kind"]]?: readonly Remedy[] };

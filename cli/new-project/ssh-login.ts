@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { proxyOption } from "../../client/cluster/ssh/bastion";
 import { agentSocket, keysIn } from "../../client/ssh-keys/user-agents";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { type Destination, readDestination } from "./cluster-options";
 import { agentKey, type KeyFile, keyFile, keysAmong, projectKey, type ProjectKey } from "./key-file";
 import type { Surroundings } from "./surroundings";

@@ -1,5 +1,5 @@
 import { COMMAND } from "../../client/terminal/command-name";
-import { plural } from "../../client/terminal/plural";
+import { plural } from "../../lib/contracts/plural";
 
 /** Whether the shop passed, and the reason if that differs from Locust's own result. */
 export interface Verdict {

@@ -1,4 +1,4 @@
-import { plural } from "../../client/terminal/plural";
+import { plural } from "../../lib/contracts/plural";
 import { Customer, type Outcome, type OnOutcome } from "./customer";
 import { failedOf, type LoadResult } from "./report";
 import { VISIT } from "./visit";

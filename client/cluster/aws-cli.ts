@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { SIMULATED_VARIABLE } from "../../lib/contracts/simulated-shell";
-import { shellWord } from "../terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import type { AwsKeys, ProviderSettings } from "../terraform/provider-settings";
 
 /** @throws Error in a rehearsal */

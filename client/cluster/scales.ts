@@ -1,6 +1,6 @@
 import type { Scale } from "../../lib/contracts/scale-format";
 import type { LoadPolicy } from "../../lib/contracts/task-spec";
-import { plural } from "../terminal/plural";
+import { plural } from "../../lib/contracts/plural";
 
 /** Like `scales by load between 1 and 4 replicas (target: 70 % CPU)`. */
 export function policyWords({ minReplicas, cpuPercent, requestsPerSec }: LoadPolicy, most: number): string {

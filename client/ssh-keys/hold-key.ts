@@ -3,7 +3,7 @@ import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import { shellWord } from "../terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { type Key, readKey } from "./read-key";
 import { findHeld, type HeldKey, isSameKey, keysIn } from "./user-agents";
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { shellWord } from "../terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The fields of a `cdktf.json` that are used here. */
 export interface CdktfJson {

@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { textOrEmpty } from "../../lib/contracts/text-file";
 import { type Backend, backendOf } from "./backend";
 import { hasStack, readStacksAround } from "./stack-files";
 import type { Block } from "./template";
@@ -39,7 +40,9 @@ export function dataEnvironment(folder: string): Record<string, string> {
 
 /** The workspace that `TF_WORKSPACE` or `terraform workspace select` has chosen for a stack, if any. */
 export function selectedWorkspace(folder: string, env = process.env): string | undefined {
-  return env.TF_WORKSPACE || readText(path.join(namedFolder(folder, env), "environment"));
+  return (
+    env.TF_WORKSPACE || textOrEmpty(path.join(namedFolder(folder, env), "environment")).trim() || undefined
+  );
 }
 
 /** Whether `terraform init` has run for a stack. */
@@ -50,7 +53,7 @@ export function isInitialized(folder: string): boolean {
 
 /** The backend for which `init` has run with a data folder, without the options that are not set. */
 export function recordedBackend(data: string): Backend | undefined {
-  const text = readText(path.join(data, BACKEND_RECORD)) || "{}";
+  const text = textOrEmpty(path.join(data, BACKEND_RECORD)).trim() || "{}";
   const { backend } = JSON.parse(text, (_, value: unknown) => value ?? undefined) as { backend?: Backend };
   return backend && { type: backend.type, config: backend.config };
 }
@@ -67,7 +70,7 @@ function owns(stack: string, shared: string): boolean {
     // appended, so that the first of two commands wins
     fs.appendFileSync(file, `${stack}\n`);
   }
-  return readText(file)?.split("\n")[0] === stack;
+  return textOrEmpty(file).split("\n")[0] === stack;
 }
 
 /** cdktf or Terraform may have used the folder already, for this stack or another. */
@@ -80,8 +83,4 @@ function mayOwn(stack: string, recorded: Backend | undefined): boolean {
 
 function isPartOf(part: Block, whole: Block): boolean {
   return Object.entries(part).every(([name, value]) => isDeepStrictEqual(value, whole[name]));
-}
-
-function readText(file: string): string | undefined {
-  return fs.existsSync(file) ? fs.readFileSync(file, "utf8").trim() : undefined;
 }

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { dataEnvironment } from "../stacks/data-folder";
-import { shellWord } from "../terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { terraformProgram } from "./provide-terraform";
 
 /** The start of a command line with which the user can run Terraform for the stack in a folder. */

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { shellWord } from "../terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { originalTerraform, terraformProgram } from "./provide-terraform";
 
 /** A Terraform that refuses to deploy or destroy stacks that log in to machines. */

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { settingEnvName } from "../../lib/app/settings/schema";
 import { readCdktfJson } from "../../client/stacks/cdktf-json";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import type { Program } from "./measurement";
 
 /** The `app` of cdktf.json in a copy of the repository. tsx keeps its cache in that copy. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { loopOf, type Recording, textOf } from "./animation";
 
 const [COLUMNS, ROWS] = [118, 24];

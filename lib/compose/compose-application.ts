@@ -5,7 +5,7 @@ import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
-import { counted } from "../private/counted";
+import { plural } from "../contracts/plural";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type Declaration, declareApplication } from "./declaration";
@@ -114,7 +114,7 @@ function report(scope: Construct, plan: ApplicationPlan): void {
   if (refused.length > 0) {
     throw new ValidationError(
       scope,
-      `the Compose file cannot run here, for ${counted(refused.length, "reason")}:${listed(refused)}\n` +
+      `the Compose file cannot run here, for ${plural(refused.length, "reason")}:${listed(refused)}\n` +
         "Change the file, or give the service 'skip', 'ignoreKeys' or 'mounts' in 'services'",
     );
   }

@@ -2,6 +2,7 @@
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import { join } from "path";
+import { textOrEmpty } from "./text-file";
 
 /**
  * Adds patterns to the `.gitignore` of a folder, also of one that is no repository yet. It leaves out those that Git ignores anyway, and
@@ -11,7 +12,7 @@ import { join } from "path";
  */
 export function ignoreInGit(folder: string, patterns: readonly string[]): void {
   const file = join(folder, ".gitignore");
-  const text = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  const text = textOrEmpty(file);
   const lines = text.split(/\r?\n/).map((line) => line.replace(/^!/, ""));
   const missing = patterns.filter((pattern) => !lines.includes(pattern));
   if (missing.length === 0) return;

@@ -2,11 +2,11 @@ import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { deterministicGzip } from "../machine/cloud-config";
 import { validateTaskName } from "../mesos/workloads/task-properties/text-checks";
-import { shellWord } from "../private/shell-word";
+import { shellWord } from "../contracts/shell-word";
 import { validateWholeNumber } from "../private/whole-number";
 import type { MonitoredTask } from "./monitored-task";
 import type { OwnTask } from "./own-tasks";
-import { counted } from "../private/counted";
+import { plural } from "../contracts/plural";
 
 /** Linux allows 128 KiB for an argument, and Mesos needs some of that itself. */
 const MOST_BYTES = 115_000;
@@ -54,7 +54,7 @@ export function validateSize(scope: IConstruct, task: OwnTask, count: number): v
   if (bytes <= MOST_BYTES) return;
   throw new ValidationError(
     scope,
-    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${counted(count, "task")}; ` +
+    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${plural(count, "task")}; ` +
       "watch fewer tasks",
   );
 }

@@ -23,7 +23,7 @@ import { PublicSubnets } from "./public-subnets";
 import type { ZoneSubnet } from "./zone-subnet";
 import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
-import { counted } from "../private/counted";
+import { plural } from "../contracts/plural";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 import { refuseHcl } from "../private/refuse-hcl";
 
@@ -286,7 +286,7 @@ function validateZones(scope: Construct, props: NetworkProps): number {
     const names = JSON.stringify(props.availabilityZones);
     throw new ValidationError(
       scope,
-      `'availabilityZones' must name ${counted(zones, "zone")}, got ${names}; name as many as 'zones' says`,
+      `'availabilityZones' must name ${plural(zones, "zone")}, got ${names}; name as many as 'zones' says`,
     );
   }
   return zones;
@@ -306,7 +306,7 @@ function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
     const rule =
       cidr.prefix < 16
         ? "no larger than a /16, the largest AWS takes"
-        : `at most a /${longest} to hold the subnets of ${counted(zones, "zone")}`;
+        : `at most a /${longest} to hold the subnets of ${plural(zones, "zone")}`;
     throw new ValidationError(scope, `'cidr' must be ${rule}, got ${JSON.stringify(text)}`);
   }
   return cidr;

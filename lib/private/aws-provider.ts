@@ -11,7 +11,7 @@ import {
 } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
-import { shellWord } from "./shell-word";
+import { shellWord } from "../contracts/shell-word";
 
 /** The source of a construct's provider. */
 interface Choice {

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { App } from "cdktf";
 import type { IConstruct } from "constructs";
-import { shellWord } from "./shell-word";
+import { shellWord } from "../contracts/shell-word";
 
 /** File in which Terraform leaves a state that it could not save, in the folder where it ran. */
 const FILE = "errored.tfstate";

@@ -1,7 +1,7 @@
 /** Reads a state that is a file on this computer. */
-import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { App, TerraformBackend, TerraformStack } from "cdktf";
+import { textOrEmpty } from "../contracts/text-file";
 import type { TerraformData } from "./terraform-data";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -27,7 +27,7 @@ export function dataFolder(env: Environment): string {
 
 /** The Terraform workspace that is selected for the stack in a folder; undefined for the workspace `default`. */
 export function selectedWorkspace(folder: string, env: Environment): string | undefined {
-  const name = env.TF_WORKSPACE || readText(resolve(folder, dataFolder(env), "environment")).trim();
+  const name = env.TF_WORKSPACE || textOrEmpty(resolve(folder, dataFolder(env), "environment")).trim();
   return name === "" || name === "default" ? undefined : name;
 }
 
@@ -49,19 +49,11 @@ export function localInputOf(resource: TerraformData): unknown {
     ? join(local.workspace_dir ?? WORKSPACES, workspace, "terraform.tfstate")
     : local.path;
   try {
-    const { resources = [] } = JSON.parse(readText(resolve(folder, file))) as State;
+    const { resources = [] } = JSON.parse(textOrEmpty(resolve(folder, file))) as State;
     return resources.find(({ name }) => name === resource.friendlyUniqueId)?.instances[0]?.attributes.input
       ?.value;
   } catch {
     // It is missing or empty. Terraform reports a damaged one.
     return undefined;
-  }
-}
-
-function readText(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
   }
 }

@@ -1,5 +1,5 @@
 import { SIMULATED_VARIABLE } from "../contracts/simulated-shell";
-import { shellWord } from "./shell-word";
+import { shellWord } from "../contracts/shell-word";
 
 /** Terraform variable that is true in the same places. Only the stacks of a simulation's copy declare it. */
 export const SIMULATED_SHELL = "simulated_shell";

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { stackFolder } from "../../client/stacks/stack-files";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { urlEnvironment } from "../../client/terminal/cluster-url";
 import type { SimulatedProject } from "./simulated-project";
 

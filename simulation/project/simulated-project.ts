@@ -11,7 +11,7 @@ import { RAW_LINES_VARIABLE } from "../../cli/deploy/progress/raw-lines";
 import { stackFolder, stackNames } from "../../client/stacks/stack-files";
 import { synthesize } from "../../client/stacks/synthesize";
 import { privateProgramsFolder } from "../../client/system/programs";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { SIMULATED_SHELL, SIMULATED_VARIABLE } from "../../client/terraform/aws-environment";
 import { WITHOUT_AWS } from "../terraform/real-provider/loopback-aws";
 import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";

@@ -1,6 +1,6 @@
 import * as os from "node:os";
 import { PseudoTtyInfo, ServerChannel, Session } from "ssh2";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import type { Outcome } from "../mesos/status-update";
 import { Login } from "./authorized-keys";
 import { Machine } from "./machine";

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { NamespaceMode } from "../aws/account/namespace";
 import { isOnPath } from "../../client/system/programs";
 import { findOriginal, findProgram } from "../../client/terminal/find-program";
-import { shellWord } from "../../client/terminal/shell-word";
+import { shellWord } from "../../lib/contracts/shell-word";
 import { originalTerraform } from "../../client/terraform/provide-terraform";
 import { withUserSettings } from "./user-settings";
 

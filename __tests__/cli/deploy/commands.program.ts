@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { type CommandRun, outputOf } from "../../../simulation/project/command-run";
 import { findProgram } from "../../../client/terminal/find-program";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { provideTerraform, terraformProgram } from "../../../client/terraform/provide-terraform";
 import { SimulatedS3 } from "../../support/simulated-s3";
 import { writeSmallProject } from "../../simulation/rehearsal/small-project";

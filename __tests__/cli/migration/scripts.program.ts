@@ -5,7 +5,7 @@ import { FORMAT } from "../../../lib/contracts/format";
 import { MIGRATION_FOLDER } from "../../../cli/migration/facts";
 import { parseFiles } from "../../../cli/migration/read-facts";
 import { launcherRoot, readTasks } from "../../../cli/migration/read-tasks";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { recordedClusters } from "../../fixtures/releases";
 import { OldMachine } from "./old-machine";
 

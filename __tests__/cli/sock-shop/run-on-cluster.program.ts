@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { servesApi } from "../../support/fake-launcher";
 import { SimulatedShop } from "../../simulation/rehearsal/simulated-shop";
 import { BEGINS } from "../../support/login-shells";

@@ -7,7 +7,7 @@ import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
 import { within } from "../../../simulation/lab/within";
 import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import { SimulatedProject } from "../../../simulation/project/simulated-project";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { declareOnly } from "../../../development/package/declare-services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import type { ClusterDefinition, RunOptions } from "../harness";

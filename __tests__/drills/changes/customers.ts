@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../simulation/lab/machine";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { isServing, type MesosState } from "../cluster-state";
 import { bash, type LabCluster } from "../lab-cluster";
 

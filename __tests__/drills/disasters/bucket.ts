@@ -6,7 +6,7 @@ import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
 import { within } from "../../../simulation/lab/within";
 import { findProgram } from "../../../client/terminal/find-program";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 const run = promisify(execFile);
 

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { within } from "../../../simulation/lab/within";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 

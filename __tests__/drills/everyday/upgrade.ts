@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { npmAssignments } from "../npm-settings";
 import { requireText } from "../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";

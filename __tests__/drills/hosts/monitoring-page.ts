@@ -8,7 +8,7 @@ import type { LabOptions } from "../../../simulation/lab/run-lab";
 import { within } from "../../../simulation/lab/within";
 import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { pickItem, VISIT } from "../../../cli/sock-shop/visit";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 

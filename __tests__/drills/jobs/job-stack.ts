@@ -8,7 +8,7 @@ import { launcherScript } from "../../../client/cluster/launcher-directory";
 import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import type { RunOptions, SimulatedProject } from "../../../simulation/project/simulated-project";
 import type { JobState } from "../../../client/cluster/jobs";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import type { ClusterSize } from "../harness";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { LabMachine } from "../../../simulation/lab/machine";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { bash, type LabCluster } from "../lab-cluster";
 
 const SCRIPT = readFileSync(path.join(__dirname, "access-rules.sh"), "utf8");

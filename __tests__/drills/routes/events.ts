@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../simulation/lab";
 import { within } from "../../../simulation/lab/within";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { drainAgent } from "../recovery/agent-drained";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
 import type { Drill } from "../harness";

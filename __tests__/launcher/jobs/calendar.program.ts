@@ -6,7 +6,7 @@ import { checkSchedule, localText, nextTime } from "../../../machines/launcher/j
 import { nodeProcesses } from "../../../machines/launcher/system/node-processes";
 import type { Processes } from "../../../machines/launcher/system/ports";
 import { calendarFault } from "../../../lib/mesos/workloads/jobs/calendar-event";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 const YEAR = 2027;
 

@@ -5,6 +5,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { ignoreInGit } from "../../../lib/contracts/git-ignore";
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 
 export const SECRETS_FILE = "secrets.auto.tfvars";
 
@@ -29,7 +30,7 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
   const link = path.join(project, SECRETS_FILE);
   const file = fs.existsSync(link) ? fs.realpathSync(link) : link;
   const text = withWord(
-    withWord(read(file), SECRETS, secret, env),
+    withWord(textOrEmpty(file), SECRETS, secret, env),
     CHECKSUMS,
     `${clusterName}:${checksum}`,
     env,
@@ -63,8 +64,4 @@ function withWord(text: string, name: string, word: string, env: NodeJS.ProcessE
 
 function withLine(text: string, line: string): string {
   return `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${line}\n`;
-}
-
-function read(file: string): string {
-  return fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
 }

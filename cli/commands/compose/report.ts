@@ -5,9 +5,9 @@ import { portLines } from "../../new-project/port-advice";
 import { unsetSecretLines } from "../../new-project/secret-advice";
 import { flagFor, remedyLines } from "../../new-project/service-flags";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { printable } from "../../../client/terminal/printable";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { textTable } from "../../../client/terminal/text-table";
 
 /** The options of the command. */

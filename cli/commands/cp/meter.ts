@@ -1,5 +1,5 @@
 import type { Entry, Source } from "../../../machines/agent/copy/messages";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 
 /** Milliseconds between two reports, in a terminal and in a log. */
 const [REDRAW_MS, LOG_MS] = [200, 2_000];

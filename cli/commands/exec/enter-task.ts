@@ -13,7 +13,7 @@ import { printOutput } from "../../../client/cluster/ssh/print-output";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../../client/cluster/ssh/ssh-args";
 import { streamOn } from "../../../client/cluster/ssh/stream";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 const SCRIPT = path.join(__dirname, "bin/enter-task");
 

@@ -1,6 +1,6 @@
 import type { ResultOf } from "../../../lib/contracts/requests";
 import { serviceHost } from "../../../client/cluster/nodes";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { textTable } from "../../../client/terminal/text-table";
 
 /** A service with a health check over HTTP, and the URL of that check. */

@@ -3,7 +3,7 @@ import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { localTime } from "../../../client/terminal/past-time";
 import { warn } from "../../../client/terminal/print";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { withoutExecutor } from "./executor-lines";
 
 /** A part of the past, in seconds since 1970. */

@@ -1,5 +1,5 @@
 import type { DeployOptions } from "../../deploy/deploy";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** Options of the command `recover`. */
 export interface RecoverOptions extends DeployOptions {

@@ -18,7 +18,7 @@ import { CLUSTER_HELP } from "../../command-line/help";
 import { parser } from "../../command-line/parsers";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { print } from "../../../client/terminal/print";
 import { awaitBalancer } from "./await-balancer";
 import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";

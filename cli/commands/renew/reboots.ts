@@ -5,7 +5,7 @@ import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { withOwnLogins } from "../../../client/cluster/ssh/sharing";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** A machine that needs a reboot, because updates of its kernel or libraries have no effect before. */
 export interface WaitingMachine {

@@ -31,7 +31,7 @@ import { whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { confirm } from "../../deploy/apply";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { print, progress } from "../../../client/terminal/print";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { reportWhenHealthy, type RestoreOptions, type Target } from "./target";
 
 /** Prints the backups of volumes. If a repository fails, it goes on with the other volumes. */

@@ -6,7 +6,7 @@ import { declaredReplicas } from "../../../client/cluster/replicas";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import { clusterHelp } from "../../command-line/help";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { print, progress, warn } from "../../../client/terminal/print";
 import { checkScale } from "./check";
 import { parseRequest, withFullNames } from "./requests";

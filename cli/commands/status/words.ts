@@ -1,4 +1,4 @@
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 
 /** The words of `status` that depend on who reads its output. */
 export interface StatusWords {

@@ -1,7 +1,7 @@
 import { runStep } from "../../new-project/run-step";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Installation, programOf } from "./installation";
 
 /** Describes the optional steps that are left after the deploy: machines to renew. */

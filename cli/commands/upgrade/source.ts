@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Installation, manifestIn, PACKAGE, packageFolder } from "./installation";
 
 /** Where the new version comes from. */

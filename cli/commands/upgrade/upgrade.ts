@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { requireTerminal } from "../../deploy/start";
 import { findOrigin } from "../../new-project/packages";
 import { outputFolder } from "../../../client/stacks/stack-files";
@@ -59,9 +60,9 @@ async function install(
     process.env.PATH,
   ].join(path.delimiter);
   const pending = path.join(outputFolder(project), PENDING);
-  const changelog = () => textOf(path.join(packageFolder(installation), "CHANGELOG.md"));
+  const changelog = () => textOrEmpty(path.join(packageFolder(installation), "CHANGELOG.md"));
   const version = () => manifestIn(packageFolder(installation)).version ?? "none";
-  const before = { version: version(), changelog: textOf(pending) || changelog() };
+  const before = { version: version(), changelog: textOrEmpty(pending) || changelog() };
   await installVersion(installation, source, signal);
   fs.writeFileSync(pending, before.changelog);
   print(
@@ -94,8 +95,4 @@ async function deploy(installation: Installation, options: UpgradeOptions, stop:
   fs.rmSync(path.join(outputFolder(installation.project), PENDING), { force: true });
   progress("looking for machines to renew");
   print(["", "The upgrade is deployed.", ...(await remainingLines(installation, stop.signal))].join("\n"));
-}
-
-function textOf(file: string): string {
-  return fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
 }

@@ -6,7 +6,7 @@ import { hasStack, readStack, stackFolder, stackNames } from "../../../client/st
 import { COMMAND } from "../../../client/terminal/command-name";
 import { naturalOrder } from "../../../client/terminal/natural-order";
 import { printable } from "../../../client/terminal/printable";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Diagnostic, diagnosticsIn, isCondition } from "../../../client/terraform/diagnostics";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import { Roles } from "../progress/roles";

@@ -1,5 +1,5 @@
 import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../../client/terraform/backend-errors";
 import { terraformIn } from "../../../client/terraform/command-text";
 import type { Diagnostic } from "../../../client/terraform/diagnostics";

@@ -1,6 +1,6 @@
 import type { StepEvent } from "../../../lib/contracts/step-events";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 import type { Diagnostic } from "../../../client/terraform/diagnostics";
 import { applyLine } from "../../../client/terraform/apply-line";

@@ -8,7 +8,7 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { onEach, onHost } from "../../../client/cluster/ssh/run";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { print, progress } from "../../../client/terminal/print";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** Records on this computer, while no master has them. */
 interface Saved {

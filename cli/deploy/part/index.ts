@@ -1,6 +1,6 @@
 /** Plans a deploy of some services, which leaves the other changes of their stack pending. */
 import { COMMAND } from "../../../client/terminal/command-name";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import type { Plan } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
 import { refuseLostData } from "../kept-data";

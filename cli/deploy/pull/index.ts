@@ -3,7 +3,7 @@ import { clusterOf, type DeployedCluster } from "../../../client/cluster/deploye
 import type { ClusterOutput } from "../../../client/cluster/outputs/cluster-outputs";
 import { askPins } from "../../../client/cluster/pins";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { progress } from "../../../client/terminal/print";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";

@@ -3,7 +3,7 @@ import { ASK_REGISTRIES, type Found, type TagAnswer } from "../../../lib/contrac
 import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/contracts/image-name";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { onEach } from "../../../client/cluster/ssh/run";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 
 /** Number of agents that try a tag. All try one in Amazon ECR, where each group of agents has its own rights. */

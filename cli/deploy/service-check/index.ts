@@ -10,7 +10,7 @@ import { hasStack, readStack, stackFolder } from "../../../client/stacks/stack-f
 import { COMMAND } from "../../../client/terminal/command-name";
 import { progress } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/printable";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { outputsIn } from "../deployed-clusters";
 import { commandLine, type Invocation } from "../failure";

@@ -1,5 +1,5 @@
 /** Puts the state of a cluster into words, with the commands to run next. */
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import type { MasterAnswer } from "./ask-masters";
 import type { Finding } from "./findings";
 import { isWorking, type Outcome } from "./settle";

@@ -1,7 +1,7 @@
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { bearable } from "../../inspect/plan-guard/master-losses";
 import { blocksOf } from "../../../client/stacks/template";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { isCombined, tagOf, type Values } from "../../../client/terraform/plan";
 import { byName, type Change, isTainted } from "./changes";
 import { hostsOf } from "./hosts";

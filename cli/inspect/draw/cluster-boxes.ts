@@ -1,6 +1,6 @@
 import type { Access, PolicyLink } from "../../../lib/contracts/policy-format";
 import type { AgentKind } from "../../../client/stacks/cluster-summary";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { type Cluster, type Member, usesPolicies } from "../clusters";
 import { accessText, weaknessOf } from "../reach";
 import type { Arrow, Box } from "./drawing";

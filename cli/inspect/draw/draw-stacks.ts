@@ -1,5 +1,5 @@
 import { referenceOf, resourcesOf, type Template } from "../../../client/stacks/template";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { type Cluster, clustersOf, type Stack } from "../clusters";
 import { clustersWith } from "../reach";
 import { clusterArrows, clusterBoxes } from "./cluster-boxes";

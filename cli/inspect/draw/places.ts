@@ -5,7 +5,7 @@ import {
   type Template,
   type TemplateResource,
 } from "../../../client/stacks/template";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { type Party, partiesOf, rulesOf } from "../reach";
 import { roleId } from "./cluster-boxes";
 import type { Cluster } from "../clusters";

@@ -1,4 +1,4 @@
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import { bearable, type ClusterLoss, type Loss, type LostMaster } from "./master-losses";
 
 /** Whether a cluster loses so many masters at once that no majority remains. */

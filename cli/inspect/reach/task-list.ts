@@ -1,5 +1,5 @@
 import type { Access } from "../../../lib/contracts/policy-format";
-import { plural } from "../../../client/terminal/plural";
+import { plural } from "../../../lib/contracts/plural";
 import type { Cluster, Member } from "../clusters";
 import { ACCESS_PORTS } from "../../../lib/contracts/policy-advice";
 

@@ -1,5 +1,5 @@
 import type { Bastion } from "../../../lib/contracts/output-format";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 export type { Bastion };
 

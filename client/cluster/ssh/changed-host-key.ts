@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { ownersOf, recordText } from "./records";
 import { isClosed, socketIn } from "./sharing";
 

@@ -1,5 +1,5 @@
 import { BEGIN_LINE } from "../../../lib/contracts/ssh-sessions";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { explainedRefusal } from "./changed-host-key";
 
 /** How a command on a machine ended, and what it printed. */

@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import { COMMAND } from "../../terminal/command-name";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { NotDeployed } from "../not-deployed";
 import { endingErrors } from "./end-errors";

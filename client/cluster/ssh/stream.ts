@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { Writable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { endingErrors } from "./end-errors";
 import { ownBytes, ownErrors, readableLine } from "./login-shell";

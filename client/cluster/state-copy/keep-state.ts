@@ -1,7 +1,7 @@
 /** Calls of the script `keep-state`, which travels to a master on standard input. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** Exit code of a refusal, whose reason is in the output. */
 export const REFUSED = 3;

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { SECRETS_FOLDER } from "../../../lib/contracts/file-paths";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
 import { writePrivately } from "./notes";
@@ -35,10 +36,10 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
   // master-guard.ts of the library compares it in each plan
   if (cluster.hasOwnSecret) save(`${generated}.hash`, sha256(sha256(`weave:${secret}`)));
   const file = `${generated}.fetched`;
-  const ofKey = sha256(read(login.privateKeyFile) + cluster.name);
+  const ofKey = sha256(textOrEmpty(login.privateKeyFile) + cluster.name);
   const known = fs.existsSync(file)
-    ? [read(file)]
-    : [ofKey, read(generated), ...cluster.values()].flatMap((value) => [value, ...value.split(/\s+/)]);
+    ? [textOrEmpty(file)]
+    : [ofKey, textOrEmpty(generated), ...cluster.values()].flatMap((value) => [value, ...value.split(/\s+/)]);
   if (known.includes(secret)) return;
   save(file, secret);
   progress(
@@ -54,7 +55,7 @@ export function forgetPasswordHash(project: string, cluster: string): void {
 }
 
 function save(file: string, text: string): void {
-  if (read(file) === text) return;
+  if (textOrEmpty(file) === text) return;
   writePrivately(path.join(path.dirname(file), ".gitignore"), "*\n");
   writePrivately(file, text);
 }
@@ -67,8 +68,4 @@ function secretsFolder(project: string): string {
   const output = outputFolder(project);
   const isInside = /^[./]+$/.test(path.relative(output, project));
   return path.join(isInside ? project : path.dirname(output), SECRETS_FOLDER);
-}
-
-function read(file: string): string {
-  return fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
 }

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { gzipSync } from "node:zlib";
 import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { ownName } from "./holder";
 import type { LocalCopy } from "./local-copy";
 import { writePrivately } from "./notes";

@@ -7,7 +7,7 @@ import { type EcrRepository, FOLDER_REGISTRY, type ImageBuild } from "../../../l
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { isOnPath } from "../../terminal/find-program";
 import { progress } from "../../terminal/print";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Machine, outputOf } from "../ssh/machine";
 import { Builder, succeeds } from "./builder";
 import { type Connection, withLaunchers } from "./deploy/connection";

@@ -5,7 +5,7 @@ import { holdKey, notHeld } from "../../ssh-keys/hold-key";
 import { expandHome, type Key, needsAgent, readKey, textOf } from "../../ssh-keys/read-key";
 import { findHeld, type HeldKey, USER_AGENTS_VARIABLE } from "../../ssh-keys/user-agents";
 import { isOnPath } from "../../terminal/find-program";
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import type { KeyAgent } from "../deployed-cluster";
 import { writeIdentity } from "../ssh/key-agent";
 

@@ -1,5 +1,5 @@
 /** Protects backups that a job keeps on the root disk of a machine on AWS. */
-import { shellWord } from "../../terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onHost } from "../ssh/run";

@@ -6,7 +6,7 @@ import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
 import { within } from "../../../simulation/lab/within";
 import { forwardPort, joinSockets } from "../../../simulation/project/forward-port";
 import { findProgram } from "../../../client/terminal/find-program";
-import { shellWord } from "../../../client/terminal/shell-word";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { DockerEngine, SOCKET } from "../../docker/docker-engine";
 import { type Application, PORT, type Service } from "./application";
 import type { Side } from "./side";

@@ -1,4 +1,4 @@
-import { shellWord } from "../../private/shell-word";
+import { shellWord } from "../../contracts/shell-word";
 import { isObject, refusal } from "./context-json";
 import { type PlainKind, TEXT } from "./kinds";
 
@@ -9,7 +9,8 @@ import { type PlainKind, TEXT } from "./kinds";
  */
 export function commandWord(value: unknown): string {
   const text = typeof value === "string" || typeof value === "number" ? String(value) : "";
-  return /^[^'\p{C}]+$/u.test(text) ? shellWord(text) : "…";
+  if (!/^[^'\p{C}]+$/u.test(text)) return "…";
+  return text.startsWith("~/") ? `~${shellWord(text.slice(1))}` : shellWord(text);
 }
 
 /** Writes networks as the list that Terraform reads from a variable, also if they come without brackets or quotes. */

@@ -3,7 +3,7 @@ import { relative, resolve } from "node:path";
 import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { TaskImage } from "../../mesos/workloads/images/task-image";
 import { statsOf } from "../../private/file-stats";
-import { decodeText } from "../../private/text-file";
+import { decodeText } from "../../contracts/text-file";
 import { find, membersOf } from "../reading/tree";
 import { unnamedIn } from "./compose-files";
 import { hasPassword, isSecretName } from "../../private/passwords";

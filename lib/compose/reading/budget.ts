@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { statsOf } from "../../private/file-stats";
-import { decodeText } from "../../private/text-file";
+import { decodeText } from "../../contracts/text-file";
 import { Fatal, Unreadable } from "./findings";
 import type { Place } from "./tree";
 

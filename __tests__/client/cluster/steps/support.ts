@@ -5,7 +5,7 @@ import type { DeclaredAccess, MachineAccess } from "../../../../lib/contracts/st
 import { stepEnvironment } from "../../../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../../../lib/contracts/step-inputs";
 import { bundledLibrary } from "../../../../lib/machine/programs";
-import { shellWord } from "../../../../client/terminal/shell-word";
+import { shellWord } from "../../../../lib/contracts/shell-word";
 import type { Run, Sandbox } from "../../../rootfs/sandbox";
 
 /** Options of Node with which a step pauses by the command `sleep` on PATH. */

@@ -1,5 +1,5 @@
 import type { DockerEngine } from "../../../../development/docker/docker-engine";
-import { shellWord } from "../../../../client/terminal/shell-word";
+import { shellWord } from "../../../../lib/contracts/shell-word";
 import { type Side, succeeded } from "./side";
 
 type HostConfig = Record<

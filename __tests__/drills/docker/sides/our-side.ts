@@ -5,7 +5,7 @@ import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import { cacheDirectory } from "../../../../simulation/lab/cache";
 import { bootPlainMachine } from "../../../../simulation/lab/plain-machine";
 import type { LabPlace } from "../../../../simulation/lab/run-lab";
-import { shellWord } from "../../../../client/terminal/shell-word";
+import { shellWord } from "../../../../lib/contracts/shell-word";
 import { takeAddresses } from "../../hosts/footprint";
 import { LabCluster, runScript } from "../../lab-cluster";
 import { newProject } from "../../new-project";

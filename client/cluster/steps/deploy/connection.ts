@@ -2,7 +2,7 @@
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OnMasters } from "../../../../lib/contracts/deploy-steps";
-import { shellWord } from "../../../terminal/shell-word";
+import { shellWord } from "../../../../lib/contracts/shell-word";
 import { type Ask, Masters } from "../../launcher/masters";
 import { apiCommand, endOfChannel } from "../../launcher/entry-point";
 import { LauncherError, type OpenChannel, Session } from "../../launcher/session";

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import type { VolumeRelease } from "../../../../lib/contracts/deploy-steps";
-import { shellWord } from "../../../terminal/shell-word";
+import { shellWord } from "../../../../lib/contracts/shell-word";
 import { type Machine, wasReplaced } from "../../ssh/machine";
 import { connectOne } from "../connect";
 import { machinesOf } from "../machines";

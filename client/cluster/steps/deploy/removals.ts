@@ -2,7 +2,7 @@
 import type { DeployStepInputs } from "../../../../lib/contracts/deploy-steps";
 import type { Successor } from "../../../../lib/contracts/requests/deploys";
 import type { TaskElsewhere } from "../../../../lib/contracts/resource-metadata";
-import { shellWord } from "../../../terminal/shell-word";
+import { shellWord } from "../../../../lib/contracts/shell-word";
 import { LauncherError } from "../../launcher/session";
 import { type Machine, type Outcome, wasReplaced } from "../../ssh/machine";
 import { report } from "../report";

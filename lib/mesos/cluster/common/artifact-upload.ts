@@ -11,7 +11,7 @@ import {
   verifiedFiles,
 } from "../../../contracts/artifact-folder";
 import { validateKnown } from "../../../private/known-at-synth";
-import { shellWord } from "../../../private/shell-word";
+import { shellWord } from "../../../contracts/shell-word";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { UPLOADS } from "../../ssh/connection";

@@ -5,7 +5,7 @@ import { CLUSTER_TAG } from "../../../contracts/aws-tags";
 import { GROWING_CLUSTER } from "../../../contracts/terraform-names";
 import { keepAttribute } from "../../../private/kept-value";
 import { TerraformData } from "../../../private/terraform-data";
-import { counted } from "../../../private/counted";
+import { plural } from "../../../contracts/plural";
 
 /** Properties for `MasterCount`. */
 export interface MasterCountProps {
@@ -111,7 +111,7 @@ export class MasterCount extends Construct {
     const path = this.node.scope?.node.path;
     const [declared, fix] =
       vpcId === undefined
-        ? [`'masters' has ${counted(masterCount, "host")}`, "Declare as many as before."]
+        ? [`'masters' has ${plural(masterCount, "host")}`, "Declare as many as before."]
         : [
             `'masterCount' is ${masterCount}`,
             `Set it: "masterCount": ${deployed} (in the demo shop: in "context" of cdktf.json).`,

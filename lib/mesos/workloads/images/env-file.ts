@@ -5,7 +5,7 @@ import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { hasPassword, isPassword } from "../../../private/passwords";
-import { decodeText } from "../../../private/text-file";
+import { decodeText } from "../../../contracts/text-file";
 import type { ContextEntry } from "./build-context";
 import type { DockerfileImage } from "./dockerfile";
 

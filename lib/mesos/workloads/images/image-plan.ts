@@ -12,7 +12,7 @@ import {
   validateKind,
   validateKinds,
 } from "../../../private/property-kinds";
-import { decodeText } from "../../../private/text-file";
+import { decodeText } from "../../../contracts/text-file";
 import { validateTaskName } from "../task-properties/text-checks";
 import {
   type ContextEntry,

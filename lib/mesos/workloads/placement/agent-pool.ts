@@ -1,5 +1,5 @@
 import type { MachineSize } from "../../../machine/instance-type";
-import { counted } from "../../../private/counted";
+import { plural } from "../../../contracts/plural";
 
 /** Agents with the same resources. */
 export interface AgentKind {
@@ -82,5 +82,5 @@ export function fixedCount(agents: AgentPool): number | undefined {
 export function agentsOf(kinds: readonly AgentKind[]): string {
   const [{ group } = {}, ...others] = kinds;
   const total = kinds.reduce((sum, { count = 0 }) => sum + count, 0);
-  return `${counted(total, "agent")}${group === undefined || others.length > 0 ? "" : ` of the group ${JSON.stringify(group)}`}`;
+  return `${plural(total, "agent")}${group === undefined || others.length > 0 ? "" : ` of the group ${JSON.stringify(group)}`}`;
 }

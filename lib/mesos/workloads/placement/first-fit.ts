@@ -1,7 +1,7 @@
 import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand, thousandths } from "./demand";
 import { capacityProblems } from "./capacity";
-import { counted } from "../../../private/counted";
+import { plural } from "../../../contracts/plural";
 
 /** A warning if the tasks fit on the agents in total, but not when they are placed one by one. */
 export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): string | undefined {
@@ -96,5 +96,5 @@ function freeAgents(agents: AgentPool): FreeAgent[] | undefined {
 }
 
 function kindText({ count, resources }: AgentKind): string {
-  return `${counted(count, "agent")} of ${resources?.cpus} cpus and ${resources?.memoryMiB} MiB`;
+  return `${plural(count, "agent")} of ${resources?.cpus} cpus and ${resources?.memoryMiB} MiB`;
 }

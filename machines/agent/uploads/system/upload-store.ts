@@ -2,6 +2,7 @@ import { execFileSync } from "child_process";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import { dirname } from "path";
+import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { UploadEntry, UploadManifest } from "../../../../lib/contracts/upload-format";
 import type { Merge, Step, Uploaded } from "../three-way";
 import type { VolumeTree } from "./volume-tree";
@@ -195,7 +196,7 @@ function lock(folder: string): number {
 
 /** A damaged file counts as missing. Without a record, all data is the task's, so that loses nothing. */
 function readJson<Value>(file: string): Value | undefined {
-  const text = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  const text = textOrEmpty(file);
   try {
     return JSON.parse(text) as Value;
   } catch {

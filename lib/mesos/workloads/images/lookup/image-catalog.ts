@@ -5,7 +5,7 @@ import type { Construct, IConstruct } from "constructs";
 import { GIVEN_IMAGES } from "../../../../contracts/context-keys";
 import { ValidationError } from "../../../../errors";
 import { DOCKER_IMAGE } from "../../../../private/docker-image";
-import { decodeText } from "../../../../private/text-file";
+import { decodeText } from "../../../../contracts/text-file";
 import { isUnitTest } from "../../../../private/unit-test";
 import {
   configurationOf,

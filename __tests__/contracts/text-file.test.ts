@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseGuide } from "../../../cli/guide/parse-guide";
-import { readText } from "../../../client/terminal/read-text";
-import { SAVED_TEXTS } from "../../support/saved-texts";
-import { temporaryDirectory } from "../../simulation/rehearsal/support";
+import { parseGuide } from "../../cli/guide/parse-guide";
+import { readText } from "../../lib/contracts/text-file";
+import { SAVED_TEXTS } from "../support/saved-texts";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 const file = join(directory, "text");

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
-import { shellWord } from "../../../client/terminal/shell-word";
-import { inEachLoginShell } from "../../support/login-shells";
+import { shellWord } from "../../lib/contracts/shell-word";
+import { inEachLoginShell } from "../support/login-shells";
 
 const TEXTS = [
   ...[

@@ -1,0 +1,29 @@
+import { existsSync, readFileSync } from "fs";
+
+/** The text of a file that Windows may have saved with a byte-order mark, or in UTF-16. If `fatal`, other encodings throw. */
+export function decodeText(bytes: Buffer, fatal = false): string {
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
+  return new TextDecoder(encoding, { fatal }).decode(bytes);
+}
+
+/**
+ * Reads a text file as editors save it: in UTF-8 with or without a byte-order mark, or in UTF-16 with one.
+ *
+ * @param file its path, or 0 for standard input
+ * @throws Error when it is in another encoding
+ */
+export function readText(file: string | number): string {
+  const bytes = readFileSync(file);
+  try {
+    const text = decodeText(bytes, true);
+    if (!text.includes("\0")) return text;
+  } catch {
+    // reported below
+  }
+  throw new Error("the text must be UTF-8, got another encoding; save it again as UTF-8");
+}
+
+/** The text of a file in UTF-8; empty if it is missing. */
+export function textOrEmpty(file: string): string {
+  return existsSync(file) ? readFileSync(file, "utf8") : "";
+}
