@@ -22,7 +22,7 @@ export async function restartReplicas(
   latest: readonly ReplicaStatus[],
 ): Promise<readonly ReplicaStatus[] | undefined> {
   const wasStopped = tasks.every((one) => one.unit === "inactive" && one.mesos.length === 0);
-  await resume(cluster, service);
+  await resume(cluster, service, true);
   for (const replica of new Set(tasks.map(replicaName))) {
     const own = tasks.filter((one) => replicaName(one) === replica);
     // It has just started. To end it now would run a one-time step twice.

@@ -10,8 +10,8 @@ const HEALTHY_SEC = 900;
 /**
  * Lets every master run a service again. One that cannot be reached is only reported, because the others can run it.
  */
-export async function resume(cluster: DeployedCluster, service: string): Promise<void> {
-  const { missed } = await mastersOf(cluster).all("resume", { name: service });
+export async function resume(cluster: DeployedCluster, service: string, isRestart?: true): Promise<void> {
+  const { missed } = await mastersOf(cluster).all("resume", { name: service, isRestart });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}`);
 }
 

@@ -27,6 +27,6 @@ it.each([
 
   await restartReplicas({ masters: ["m"] } as never, "step", tasks, tasks);
 
-  expect(resume).toHaveBeenCalledTimes(1);
+  expect(jest.mocked(resume).mock.calls).toEqual([[expect.anything(), "step", true]]);
   expect(requests).toEqual(Array(ends).fill("restart-replica"));
 });

@@ -54,6 +54,17 @@ it.each([
     }, 3),
 );
 
+it("a step that has failed and was stopped runs again at the first restart", () =>
+  Story.play(async (story) => {
+    await story.operator.install(stepWith(0));
+    expect(await runs(story)).toBe(1);
+    await story.askAll("pause", { name: "step" });
+
+    await story.askAll("resume", { name: "step", isRestart: true });
+
+    expect(await runs(story)).toBe(2);
+  }, 3));
+
 it("a step that fails after half a minute runs once", () =>
   Story.play(async (story) => {
     await story.operator.install(stepWith("if-served", "good-0"));

@@ -8,8 +8,11 @@ export interface ByHandRequests {
    * back the next ones.
    */
   pause: { params: { name: string }; result: undefined };
-  /** Starts a service again, after `pause`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due. */
-  resume: { params: { name: string }; result: undefined };
+  /**
+   * Starts a service again, after `pause`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due.
+   * Replicas of a stopped service that have failed for good start only with `isRestart`.
+   */
+  resume: { params: { name: string; isRestart?: boolean }; result: undefined };
   /** Ends one replica if this master leads, so that it restarts only once. The launcher starts it again, also if it has completed. */
   "restart-replica": { params: { replica: string }; result: undefined };
   /** Reports what keeps services from having these numbers of replicas. It changes nothing. */

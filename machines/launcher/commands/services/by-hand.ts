@@ -42,7 +42,7 @@ export const resumeService: Handler<"resume"> = {
     !isJob(host, name) &&
     readScale(host, name)?.replicas !== 0 &&
     !host.files.exists(unstartedFile(host, name)),
-  async run(context, { name: given }) {
+  async run(context, { name: given, isRestart }) {
     const name = requireName(given);
     await changing(context, name, async () => {
       if (isJob(context, name)) {
@@ -62,7 +62,7 @@ export const resumeService: Handler<"resume"> = {
           ...choiceOf(service, scale.declared, context.clock.now(), "it was started by hand"),
         });
       // Commands such as `restore` stop a service and start it again. That must not repeat a step that has failed.
-      await startTasks(context, name, tasks, !service.isPaused);
+      await startTasks(context, name, tasks, isRestart || !service.isPaused);
     });
   },
 };
