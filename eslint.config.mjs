@@ -123,10 +123,22 @@ const layers = (root) =>
   });
 
 /** The launcher runs in simulated time in tests, so only `system`, and the files that wire that in, may reach the real machine. */
-const throughHost = "use the Host that is passed in; only machines/launcher/system reaches the machine";
+const throughHost = "use the Host that is passed in; only a folder named system reaches the machine";
 
-/** The lowest folders of the launcher, and the folders from which each may import more than types. */
-const LAUNCHER_BASE = { model: ["model"], system: ["model", "system"] };
+/** Folders of `machines`, each with the paths that it must not import from.  */
+const MACHINE_BORDERS = {
+  agent: { regex: "/launcher/", message: "put what both programs need into machines/runtime" },
+  launcher: { regex: "/agent/", message: "put what both programs need into machines/runtime" },
+  runtime: { regex: "/(?:agent|launcher)/", message: "machines/runtime must not import from a program" },
+};
+
+/** Files that wire the real machine in. */
+const WIRING = [
+  "**/system/**",
+  "**/main.ts",
+  "machines/agent/*/index.ts",
+  "machines/launcher/commands/*/index.ts",
+];
 
 const launcherImports = (...patterns) => ({
   "@typescript-eslint/no-restricted-imports": [
@@ -150,20 +162,18 @@ const machineImports = [
 ];
 
 const launcher = [
+  ...Object.entries(MACHINE_BORDERS).flatMap(([folder, border]) => [
+    { files: [`machines/${folder}/**/*.ts`], rules: launcherImports(border) },
+    {
+      files: [`machines/${folder}/**/*.ts`],
+      ignores: WIRING,
+      rules: launcherImports(border, ...machineImports),
+    },
+  ]),
   {
     files: ["machines/**/*.ts"],
-    rules: launcherImports(),
-  },
-  {
-    files: ["machines/**/*.ts"],
-    ignores: [
-      "**/system/**",
-      "**/main.ts",
-      "machines/agent/*/index.ts",
-      "machines/launcher/commands/*/index.ts",
-    ],
+    ignores: WIRING,
     rules: {
-      ...launcherImports(...machineImports),
       "no-restricted-globals": [
         "error",
         ...["console", "performance", "process", "require", "setImmediate", "setInterval", "setTimeout"].map(
@@ -181,14 +191,14 @@ const launcher = [
       ],
     },
   },
-  ...Object.entries(LAUNCHER_BASE).map(([folder, allowed]) => ({
-    files: [`machines/launcher/${folder}/*.ts`],
-    rules: launcherImports(...(folder === "system" ? [] : machineImports), {
-      regex: `^\\.\\./(?!\\.\\./|(?:${allowed.join("|")})/)`,
+  {
+    files: ["machines/launcher/model/*.ts"],
+    rules: launcherImports(MACHINE_BORDERS.launcher, ...machineImports, {
+      regex: "^\\.\\./(?!\\.\\./)",
       allowTypeImports: true,
-      message: `launcher/${folder} may import only from ${allowed.join(" and ")}`,
+      message: "launcher/model is the lowest folder of the launcher",
     }),
-  })),
+  },
 ];
 
 /** Refuses a spread of an object literal. It is a rule of its own, because each `no-restricted-syntax` replaces the one before it. */
@@ -258,7 +268,7 @@ export default tseslint.config(
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(machines\x2f(launcher|agent)|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(machines\x2f(launcher|agent|runtime)|lib(?!\x2fcontracts\x2f))(\x2f|$)/]`,
           message:
             "put shared values into lib/contracts: the library loads cdktf, and launcher and agent are published only as bundles",
         },

@@ -1,6 +1,6 @@
 import type { FilledMount, FillRequest } from "../../lib/contracts/fill-request";
 import { fillDefinition, volumeRefusal } from "../../machines/launcher/services/volume-mounts";
-import type { TaskId } from "../../machines/launcher/model/ids";
+import type { TaskId } from "../../machines/runtime/model/ids";
 import { type ComposeApplicationProps, ComposeMount } from "../../lib";
 import { taskInfo } from "../support/task-info";
 import { declare } from "./application";

@@ -39,10 +39,7 @@ describe("the mutants of a file", () => {
 });
 
 it("each file of rules and its test exist", () => {
-  const paths = RULE_FILES.flatMap(({ file, test }) => [
-    `machines/launcher/${file}`,
-    `__tests__/launcher/${test}`,
-  ]);
+  const paths = RULE_FILES.flatMap(({ file, test }) => [`machines/${file}`, `__tests__/launcher/${test}`]);
 
   expect(paths.filter((path) => !existsSync(join(__dirname, "../..", path)))).toEqual([]);
 });

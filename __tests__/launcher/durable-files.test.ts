@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathsOf } from "../../machines/launcher/model/paths";
-import { durableFiles } from "../../machines/launcher/system/durable-files";
-import { nodeDisk } from "../../machines/launcher/system/node-disk";
-import type { Files } from "../../machines/launcher/system/ports";
+import { pathsOf } from "../../machines/runtime/model/paths";
+import { durableFiles } from "../../machines/runtime/system/durable-files";
+import { nodeDisk } from "../../machines/runtime/system/node-disk";
+import type { Files } from "../../machines/runtime/system/ports";
 import { SimulatedClock } from "./support/simulated-clock";
 import { VolatileDisk } from "./support/volatile-disk";
 

@@ -1,12 +1,12 @@
 import type { Launcher, Part } from "../../machines/launcher/daemon/part";
 import type { TopicWriter } from "../../machines/launcher/feed/topic-writer";
-import type { Rows } from "../../machines/launcher/feed/table";
+import type { Rows } from "../../machines/runtime/feed/table";
 import { readServices } from "../../machines/launcher/model/declared";
-import { LABELS } from "../../machines/launcher/model/definition";
-import { viewOf } from "../../machines/launcher/model/view";
+import { LABELS } from "../../machines/runtime/model/definition";
+import { viewOf } from "../../machines/runtime/model/view";
 import { applicationsFolder } from "../../machines/launcher/names/name-files";
 import { namesPart } from "../../machines/launcher/names/publisher";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../machines/launcher/names/tables";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../machines/runtime/feed/network-tables";
 import { definitionOf, frameworkJson, masterState, taskJson } from "./support/mesos-state";
 import { TestHost } from "./support/test-host";
 

@@ -126,7 +126,7 @@ function declareTasks(directory: string, count: number): void {
 
 /** Changes how long the launcher watches a service that has started. */
 function waitFor(directory: string, seconds: number): void {
-  const file = join(directory, "machines/launcher/model/periods.ts");
+  const file = join(directory, "machines/runtime/model/periods.ts");
   const code = readFileSync(file, "utf8");
   const changed = code.replace(/\b(STABLE_SEC|CHECKED_SEC): \d+/g, `$1: ${seconds}`);
   if (changed === code) throw new Error(`${file} must hold STABLE_SEC and CHECKED_SEC`);

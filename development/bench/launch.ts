@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { DEFAULT_PERIODS } from "../../machines/launcher/model/periods";
+import { DEFAULT_PERIODS } from "../../machines/runtime/model/periods";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import type { Findings } from "./goal";

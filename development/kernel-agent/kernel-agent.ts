@@ -6,11 +6,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { promisify } from "node:util";
-import { isOnHost, type Member } from "../../machines/launcher/protection/members";
-import type { Policy } from "../../machines/launcher/protection/policies";
-import { AGENTS, MEMBERS, POLICIES } from "../../machines/launcher/protection/tables";
-import { programText } from "../../lib/machine/programs";
 import { FEED_PORT } from "../../lib/contracts/ports";
+import { programText } from "../../lib/machine/programs";
+import type { Policy } from "../../machines/launcher/protection/policies";
+import { AGENTS, isOnHost, type Member, MEMBERS, POLICIES } from "../../machines/runtime/feed/network-tables";
 import { within } from "../../simulation/lab/within";
 import { LoopbackFeed, WEAVE_SECRET } from "./loopback-feed";
 

@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { Broadcast } from "../../machines/launcher/feed/broadcast";
 import { FeedServer } from "../../machines/launcher/feed/server";
-import { pathsOf } from "../../machines/launcher/model/paths";
-import { DEFAULT_PERIODS } from "../../machines/launcher/model/periods";
-import { nodeClock } from "../../machines/launcher/system/node-clock";
-import { nodeDisk } from "../../machines/launcher/system/node-disk";
-import { nodeNetwork } from "../../machines/launcher/system/node-network";
-import type { Clock, Network } from "../../machines/launcher/system/ports";
+import { pathsOf } from "../../machines/runtime/model/paths";
+import { DEFAULT_PERIODS } from "../../machines/runtime/model/periods";
+import { nodeClock } from "../../machines/runtime/system/node-clock";
+import { nodeDisk } from "../../machines/runtime/system/node-disk";
+import { nodeNetwork } from "../../machines/runtime/system/node-network";
+import type { Clock, Network } from "../../machines/runtime/system/ports";
 
 export const WEAVE_SECRET = 'WEAVE_PASSWORD="only-for-a-test"\n';
 

@@ -46,7 +46,7 @@ async function main(): Promise<boolean> {
       console.log(`the time is up after ${index} of ${queue.length} files`);
       break;
     }
-    const source = fs.readFileSync(`machines/launcher/${rules.file}`, "utf8");
+    const source = fs.readFileSync(`machines/${rules.file}`, "utf8");
     const verdict = verdictOf(rules, source, await testMutants(rules));
     console.log(verdict.lines.join("\n"));
     if (!verdict.hasPassed) console.log(`repeat it with: npm run mutants -- ${rules.file}`);

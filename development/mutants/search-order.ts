@@ -9,6 +9,6 @@ import type { RuleFile } from "./rule-files";
 export function searchOrder(all: readonly RuleFile[], changed: readonly string[], start: number): RuleFile[] {
   const rotated = [...all.slice(start), ...all.slice(0, start)];
   const hasChanged = ({ file, test }: RuleFile): boolean =>
-    changed.includes(`machines/launcher/${file}`) || changed.includes(`__tests__/launcher/${test}`);
+    changed.includes(`machines/${file}`) || changed.includes(`__tests__/launcher/${test}`);
   return [...rotated.filter(hasChanged), ...rotated.filter((rules) => !hasChanged(rules))];
 }

@@ -21,7 +21,7 @@ interface Position {
 /** @see https://stryker-mutator.io/docs/stryker-js/configuration/ */
 function optionsOf({ file, test }: RuleFile, folder: string): object {
   return {
-    mutate: [`machines/launcher/${file}`],
+    mutate: [`machines/${file}`],
     // The copy has only what these tests import. It is outside the clone, where other stages would find it.
     ignorePatterns: ["**", "!package.json", "!machines/**", "!lib/contracts/**", "!__tests__/launcher/**"],
     tempDirName: path.join(folder, "copy"),

@@ -1,4 +1,4 @@
-import type { Tables } from "../launcher/feed/table";
+import type { Tables } from "../runtime/feed/table";
 import type { Machine } from "./machine";
 
 /** Keeps one thing on the agent as the feed describes it, such as the rules of containers. */

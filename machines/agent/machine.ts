@@ -1,4 +1,4 @@
-import type { Host, Mesos } from "../launcher/system/ports";
+import type { Host, Mesos } from "../runtime/system/ports";
 
 /** The agent on which this program runs. Tests simulate it. */
 export interface Machine extends Pick<Host, "clock" | "files" | "processes" | "network" | "address" | "log"> {

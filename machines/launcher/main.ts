@@ -1,4 +1,5 @@
 /** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
+import { type Paths, pathsOf, sessionsSocket } from "../runtime/model/paths";
 import { HANDLERS } from "./api/handlers";
 import { oneRequest } from "./api/one-request";
 import { ApiSession } from "./api/session";
@@ -7,7 +8,6 @@ import type { Context } from "./commands/command";
 import { START_SEC } from "./commands/install/install-launcher";
 import { runCommand } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
-import { type Paths, pathsOf, sessionsSocket } from "./model/paths";
 import { answersWithin, serveCommands, socketClient } from "./system/control-socket";
 import { nodeHost } from "./system/node-host";
 import { feedSession, hostSessions } from "./system/sessions";

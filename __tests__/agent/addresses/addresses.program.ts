@@ -2,11 +2,11 @@
 import { followAddresses } from "../../../machines/agent/addresses/follower";
 import { AllAddresses } from "../../../machines/agent/addresses/replica-addresses";
 import type { Follower } from "../../../machines/agent/follower";
-import { ADDRESSES, type ServiceAddress } from "../../../machines/launcher/addresses/table";
-import { Tables } from "../../../machines/launcher/feed/table";
-import { addressesOf, permissionsOf } from "../../../machines/launcher/protection/permissions";
+import { addressesOf, permissionsOf } from "../../../machines/agent/protection/permissions";
+import { rulesOf } from "../../../machines/agent/protection/rules";
 import type { Policy } from "../../../machines/launcher/protection/policies";
-import { rulesOf } from "../../../machines/launcher/protection/rules";
+import { ADDRESSES, type ServiceAddress } from "../../../machines/runtime/feed/network-tables";
+import { Tables } from "../../../machines/runtime/feed/table";
 import { replica, stateOf, tablesOf as namesOf } from "../names/states";
 import { type Request, SmallNetwork } from "./small-network";
 

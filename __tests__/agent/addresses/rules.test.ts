@@ -1,6 +1,6 @@
 import { endsFlows, staleFlows } from "../../../machines/agent/addresses/flows";
 import { allRules, changedRules } from "../../../machines/agent/addresses/rules";
-import type { ServiceAddress } from "../../../machines/launcher/addresses/table";
+import type { ServiceAddress } from "../../../machines/runtime/feed/network-tables";
 
 const [A, B] = ["10.32.0.2", "10.32.0.3"];
 const db = (row: Partial<ServiceAddress>) => new Map([["db", { address: "241.0.0.1", targets: [], ...row }]]);

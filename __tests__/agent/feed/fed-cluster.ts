@@ -1,9 +1,9 @@
 import { LauncherProcess } from "../../../machines/launcher/daemon/process";
 import { Feed } from "../../../machines/launcher/feed/feed";
-import type { MasterState } from "../../../machines/launcher/model/mesos-json";
+import type { MasterState } from "../../../machines/runtime/model/mesos-json";
 import type { Policy } from "../../../machines/launcher/protection/policies";
 import { ALL_POLICIES, protectionPart } from "../../../machines/launcher/protection/publisher";
-import type { Clock, Connection, Host, Network } from "../../../machines/launcher/system/ports";
+import type { Clock, Connection, Host, Network } from "../../../machines/runtime/system/ports";
 import { MemoryNetwork } from "../../launcher/support/memory-network";
 import { agentJson, frameworkJson, masterState, taskJson } from "../../launcher/support/mesos-state";
 import { SimulatedClock } from "../../launcher/support/simulated-clock";

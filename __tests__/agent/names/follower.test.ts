@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import type { Follower } from "../../../machines/agent/follower";
 import type { Machine } from "../../../machines/agent/machine";
 import { followNames } from "../../../machines/agent/names/follower";
 import { ALIASES_FOLDER, NAMES_FOLDER } from "../../../machines/agent/names/paths";
-import { Tables } from "../../../machines/launcher/feed/table";
-import { MEMBERS, POLICIES } from "../../../machines/launcher/protection/tables";
-import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
+import { MEMBERS, POLICIES } from "../../../machines/runtime/feed/network-tables";
+import { Tables } from "../../../machines/runtime/feed/table";
 import { TestHost } from "../../launcher/support/test-host";
 import { MASTERS, RECORDED_STATE, replica, stateOf, tablesOf } from "./states";
 

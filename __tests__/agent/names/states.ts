@@ -1,10 +1,14 @@
-import { ADDRESSES } from "../../../machines/launcher/addresses/table";
-import { Tables } from "../../../machines/launcher/feed/table";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import { FRAMEWORK_NAME } from "../../../machines/launcher/model/framework-info";
-import type { MasterState, TaskJson } from "../../../machines/launcher/model/mesos-json";
-import { applicationRows, processRows, taskRows } from "../../../machines/launcher/names/rows";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../../machines/launcher/names/tables";
+import { applicationRows, processRows, taskRows } from "../../../machines/runtime/feed/name-rows";
+import {
+  ADDRESSES,
+  APPLICATIONS,
+  NAMED_PROCESSES,
+  NAMED_TASKS,
+} from "../../../machines/runtime/feed/network-tables";
+import { Tables } from "../../../machines/runtime/feed/table";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import { FRAMEWORK_NAME } from "../../../machines/runtime/model/framework-info";
+import type { MasterState, TaskJson } from "../../../machines/runtime/model/mesos-json";
 
 export const MASTERS = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 

@@ -2,7 +2,7 @@ import { followFeed } from "../../../machines/agent/feed/follow";
 import type { StartFollower } from "../../../machines/agent/follower";
 import type { Machine } from "../../../machines/agent/machine";
 import { withProtection } from "../../../machines/agent/protection/follower";
-import type { Finished, Host } from "../../../machines/launcher/system/ports";
+import type { Finished, Host } from "../../../machines/runtime/system/ports";
 import { MemoryFiles } from "../../launcher/support/memory-files";
 
 export const MASTERS = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { Web } from "../../../machines/launcher/system/ports";
+import type { Web } from "../../../machines/runtime/system/ports";
 import { TestHost } from "../../launcher/support/test-host";
 import { VolatileDisk } from "../../launcher/support/volatile-disk";
 import { LOGIN, refusal } from "../../support/aws-api";

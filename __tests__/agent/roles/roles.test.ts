@@ -1,9 +1,9 @@
 import { renewCredentials, ROLES_FOLDER } from "../../../machines/agent/roles/renew-credentials";
 import { fetchSecrets } from "../../../machines/launcher/commands/fetch-secrets";
-import type { Variable } from "../../../machines/launcher/model/definition";
-import { oneOffId } from "../../../machines/launcher/model/one-off";
+import type { Variable } from "../../../machines/runtime/model/definition";
+import { oneOffId } from "../../../machines/runtime/model/one-off";
 import { ROLE_LABEL } from "../../../machines/launcher/roles/definition";
-import type { Web } from "../../../machines/launcher/system/ports";
+import type { Web } from "../../../machines/runtime/system/ports";
 import { TestHost } from "../../launcher/support/test-host";
 import { FedCluster } from "../feed/fed-cluster";
 import { MASTERS, type ProtectedAgent } from "../protection/protected-agent";

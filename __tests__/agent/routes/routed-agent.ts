@@ -2,8 +2,8 @@ import type { Machine } from "../../../machines/agent/machine";
 import type { HaproxyState } from "../../../machines/agent/routes/haproxy";
 import { routerPaths } from "../../../machines/agent/routes/paths";
 import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
-import { Tables } from "../../../machines/launcher/feed/table";
-import { rowsOfLines } from "../../../machines/launcher/routes/tables";
+import { Tables } from "../../../machines/runtime/feed/table";
+import { rowsOfLines } from "../../../machines/runtime/feed/route-tables";
 import { MemoryFiles } from "../../launcher/support/memory-files";
 import { SimulatedClock } from "../../launcher/support/simulated-clock";
 

@@ -1,4 +1,4 @@
-import { deriveKeys } from "../../../machines/launcher/certificates/keys";
+import { deriveKeys } from "../../../machines/runtime/router/keys";
 import { PATHS, RoutedAgent, routeLine, SECRET } from "./routed-agent";
 
 const RELOAD = ["haproxy -c", "systemctl reload-or-restart"];

@@ -72,7 +72,7 @@ describe("the table of stages", () => {
 it("a search for mutants takes changed rules and tests first, and the rest from any start", () => {
   const all = [..."abcde"].map((name) => ({ file: name, test: `${name}.test` }));
 
-  const order = searchOrder(all, ["machines/launcher/b", "__tests__/launcher/e.test"], 3);
+  const order = searchOrder(all, ["machines/b", "__tests__/launcher/e.test"], 3);
 
   expect(order.map(({ file }) => file).join("")).toBe("ebdac");
 });

@@ -1,14 +1,14 @@
 import { assignmentsFile, servedFile } from "../../../machines/launcher/addresses/address-files";
 import { derivedAddress } from "../../../machines/launcher/addresses/assignments";
 import { addressesPart } from "../../../machines/launcher/addresses/publisher";
-import type { ServiceAddress } from "../../../machines/launcher/addresses/table";
 import type { Part } from "../../../machines/launcher/daemon/part";
-import type { Rows } from "../../../machines/launcher/feed/table";
-import type { FrameworkJson, MasterState } from "../../../machines/launcher/model/mesos-json";
 import { noteRemoval } from "../../../machines/launcher/model/removals";
-import type { Task } from "../../../machines/launcher/model/view";
 import { amendmentFile } from "../../../machines/launcher/protection/policies";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
+import type { ServiceAddress } from "../../../machines/runtime/feed/network-tables";
+import type { Rows } from "../../../machines/runtime/feed/table";
+import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
+import type { Task } from "../../../machines/runtime/model/view";
 import { agentJson, frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 import { ScriptedLauncher } from "../support/scripted-launcher";
 

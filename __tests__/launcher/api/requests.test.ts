@@ -1,5 +1,5 @@
 import { oneRequest } from "../../../machines/launcher/api/one-request";
-import { LABELS } from "../../../machines/launcher/model/definition";
+import { LABELS } from "../../../machines/runtime/model/definition";
 import { printDependents } from "../../../client/cluster/service-control";
 import { print } from "../../../client/terminal/print";
 import { answerRequests } from "../../support/fake-launcher";

@@ -1,5 +1,5 @@
 import { beginTry, noTries, parseTries } from "../../../machines/launcher/certificates/rules";
-import { idOf } from "../../../machines/launcher/routes/router";
+import { idOf } from "../../../machines/runtime/router/encryption";
 import { NAME, SimulatedMaster, STATE } from "./simulated-master";
 
 const TRIED = `${STATE}/tried/${NAME}`;

@@ -1,6 +1,6 @@
 import { Keeper, uncertified } from "../../../machines/launcher/certificates/keeper";
 import { Master } from "../../../machines/launcher/certificates/master";
-import type { RunOptions } from "../../../machines/launcher/system/ports";
+import type { RunOptions } from "../../../machines/runtime/system/ports";
 import { TestHost } from "../support/test-host";
 
 export const NAME = "shop.test";

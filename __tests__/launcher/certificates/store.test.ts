@@ -1,10 +1,10 @@
 import { createPublicKey } from "node:crypto";
-import { deriveKeys } from "../../../machines/launcher/certificates/keys";
+import { deriveKeys } from "../../../machines/runtime/router/keys";
 import {
   formatCertificates,
   mergeCertificates,
   parseCertificates,
-} from "../../../machines/launcher/certificates/store";
+} from "../../../machines/runtime/router/certificates";
 
 describe("the keys of routes", () => {
   // Recorded with openssl; stored certificates must stay in use.

@@ -7,7 +7,7 @@ import {
   type Service,
   type Wanted,
 } from "../../../machines/launcher/model/declared";
-import { type Task, viewOf } from "../../../machines/launcher/model/view";
+import { type Task, viewOf } from "../../../machines/runtime/model/view";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -1,6 +1,6 @@
 import { EventReader } from "../../../machines/launcher/events/event-files";
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import { recordReader } from "../../../machines/launcher/system/node-mesos";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import { recordReader } from "../../../machines/runtime/system/node-mesos";
 import { definitionOf, frameworkJson, taskJson } from "../support/mesos-state";
 import { RunningLauncher } from "./running-launcher";
 

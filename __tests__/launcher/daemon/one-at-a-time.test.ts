@@ -1,4 +1,4 @@
-import { oneAtATime } from "../../../machines/launcher/system/one-at-a-time";
+import { oneAtATime } from "../../../machines/runtime/system/one-at-a-time";
 import { SimulatedClock } from "../support/simulated-clock";
 
 let clock: SimulatedClock;

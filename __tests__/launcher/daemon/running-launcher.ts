@@ -1,10 +1,10 @@
 import type { LauncherClient } from "../../../machines/launcher/commands/command";
 import { startLauncher } from "../../../machines/launcher/daemon/start";
-import { labelOf, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { FAILOVER_SEC } from "../../../machines/launcher/model/framework-info";
-import type { FrameworkJson, MasterState, StatusV1 } from "../../../machines/launcher/model/mesos-json";
+import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { FAILOVER_SEC } from "../../../machines/runtime/model/framework-info";
+import type { FrameworkJson, MasterState, StatusV1 } from "../../../machines/runtime/model/mesos-json";
 import { readRecord, type TaskRecord } from "../../../machines/launcher/model/record";
-import type { ProcessListener, SubscriptionListener } from "../../../machines/launcher/system/ports";
+import type { ProcessListener, SubscriptionListener } from "../../../machines/runtime/system/ports";
 import { frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -1,10 +1,10 @@
 import { generationAt } from "../../../lib/contracts/generation";
 import { isStray, type StrayFacts } from "../../../machines/launcher/daemon/strays";
-import { LABELS } from "../../../machines/launcher/model/definition";
+import { LABELS } from "../../../machines/runtime/model/definition";
 import { readService } from "../../../machines/launcher/model/declared";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 import { noteRemoval, readRemovals, readRemoved, versionOf } from "../../../machines/launcher/model/removals";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { RunningLauncher } from "./running-launcher";

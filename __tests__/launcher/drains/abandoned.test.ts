@@ -1,5 +1,5 @@
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import type { AgentJson, FrameworkJson } from "../../../machines/launcher/model/mesos-json";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import type { AgentJson, FrameworkJson } from "../../../machines/runtime/model/mesos-json";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 

@@ -1,8 +1,8 @@
 import type { Command } from "../../../machines/launcher/commands/command";
 import { AGENT_COMMANDS } from "../../../machines/launcher/commands/agents";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import { FRAMEWORK_NAME, MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import type { FrameworkJson, MasterState } from "../../../machines/launcher/model/mesos-json";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import { FRAMEWORK_NAME, MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
 import { routed, RoutedHost } from "../routes/routed-host";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
 import { agentJson, frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";

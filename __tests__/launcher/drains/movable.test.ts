@@ -1,6 +1,6 @@
 import { movableTasks } from "../../../machines/launcher/drains/movable";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import type { Amounts } from "../../../machines/launcher/model/mesos-json";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import type { Amounts } from "../../../machines/runtime/model/mesos-json";
 import { frameworkJson, masterState, taskJson, agentJson } from "../support/mesos-state";
 
 function task(replica: string, agent: string, strategy: string, resources: Amounts) {

@@ -1,5 +1,5 @@
 import { withdrawnFrom } from "../../../machines/launcher/drains/withdrawn";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { routed } from "../routes/routed-host";
 import { agentJson, frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 

@@ -3,10 +3,10 @@ import type { ClusterEvent } from "../../../machines/launcher/events/event";
 import { EventReader, EventWriter } from "../../../machines/launcher/events/event-files";
 import { eventsPart } from "../../../machines/launcher/events/recorder";
 import { readServices } from "../../../machines/launcher/model/declared";
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
-import type { MasterState } from "../../../machines/launcher/model/mesos-json";
-import { type Task, viewOf } from "../../../machines/launcher/model/view";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
+import type { MasterState } from "../../../machines/runtime/model/mesos-json";
+import { type Task, viewOf } from "../../../machines/runtime/model/view";
 import { attempt, TASK } from "../reports/support";
 import {
   agentJson,

@@ -1,5 +1,5 @@
-import { Channel } from "../../../machines/launcher/feed/channel";
-import { frameReader } from "../../../machines/launcher/system/node-network";
+import { Channel } from "../../../machines/runtime/feed/channel";
+import { frameReader } from "../../../machines/runtime/system/node-network";
 
 function side(secret: string) {
   const [sent, heard]: [Buffer[], string[]] = [[], []];

@@ -1,6 +1,6 @@
-import { pathsOf } from "../../../machines/launcher/model/paths";
+import { pathsOf } from "../../../machines/runtime/model/paths";
 import { answersWithin } from "../../../machines/launcher/system/control-socket";
-import type { Host } from "../../../machines/launcher/system/ports";
+import type { Host } from "../../../machines/runtime/system/ports";
 import { Sandbox } from "../../rootfs/sandbox";
 import { TestHost } from "../support/test-host";
 

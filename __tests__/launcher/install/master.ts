@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../../machines/launcher/commands";
 import { installLauncher } from "../../../machines/launcher/commands/install/install-launcher";
-import { pathsOf } from "../../../machines/launcher/model/paths";
-import type { Finished } from "../../../machines/launcher/system/ports";
+import { pathsOf } from "../../../machines/runtime/model/paths";
+import type { Finished } from "../../../machines/runtime/system/ports";
 import { TestHost } from "../support/test-host";
 
 export const ROOT = "/opt/cdktf-mesos/launcher";

@@ -4,7 +4,7 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import type { FrameworkJson, MasterState } from "../../../machines/launcher/model/mesos-json";
+import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
 import { testWith } from "../../rootfs/test-with";

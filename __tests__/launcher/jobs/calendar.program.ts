@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import fc from "fast-check";
 import { checkSchedule, localText, nextTime } from "../../../machines/launcher/jobs/calendar";
-import { nodeProcesses } from "../../../machines/launcher/system/node-processes";
-import type { Processes } from "../../../machines/launcher/system/ports";
+import { nodeProcesses } from "../../../machines/runtime/system/node-processes";
+import type { Processes } from "../../../machines/runtime/system/ports";
 import { calendarFault } from "../../../lib/mesos/workloads/jobs/calendar-event";
 import { shellWord } from "../../../lib/contracts/shell-word";
 

@@ -2,7 +2,7 @@ import { readJob } from "../../../machines/launcher/jobs/job-files";
 import { generationAt } from "../../../lib/contracts/generation";
 import type { Command } from "../../../machines/launcher/commands/command";
 import { JOB_COMMANDS } from "../../../machines/launcher/commands/jobs";
-import { labelOf, type TaskInfo } from "../../../machines/launcher/model/definition";
+import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
 import { refusalsFile } from "../../../machines/launcher/protection/refusals";
 import { logText } from "../../../lib/contracts/requests/logs";
 import { sha256 } from "../../../lib/private/hash";

@@ -8,9 +8,9 @@ import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
 import { JobRunner } from "../../../machines/launcher/jobs/job-runner";
 import { parseRuns } from "../../../machines/launcher/jobs/runs";
 import { leads } from "../../../machines/launcher/model/declared";
-import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
-import type { MasterState, StatusV1, TaskV1 } from "../../../machines/launcher/model/mesos-json";
-import { type Task, type View, viewOf } from "../../../machines/launcher/model/view";
+import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
+import type { MasterState, StatusV1, TaskV1 } from "../../../machines/runtime/model/mesos-json";
+import { type Task, type View, viewOf } from "../../../machines/runtime/model/view";
 import {
   agentJson,
   definitionOf,

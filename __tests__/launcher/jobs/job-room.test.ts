@@ -1,7 +1,7 @@
 import { readPage } from "../../../development/package/project";
 import { COMMANDS } from "../../../machines/launcher/commands";
 import type { Command } from "../../../machines/launcher/commands/command";
-import type { Scalar } from "../../../machines/launcher/model/definition";
+import type { Scalar } from "../../../machines/runtime/model/definition";
 import {
   agentJson,
   definitionOf,

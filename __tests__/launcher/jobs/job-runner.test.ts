@@ -1,6 +1,6 @@
 import type { LaunchResult } from "../../../machines/launcher/daemon/part";
 import { runId } from "../../../machines/launcher/jobs/runs";
-import type { TaskInfo } from "../../../machines/launcher/model/definition";
+import type { TaskInfo } from "../../../machines/runtime/model/definition";
 import { agentJson, definitionOf, OWN_ADDRESS } from "../support/mesos-state";
 import { JobCluster } from "./job-cluster";
 

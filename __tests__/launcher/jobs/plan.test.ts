@@ -17,10 +17,10 @@ import {
   succeededAt,
   withRun,
 } from "../../../machines/launcher/jobs/runs";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import { parseTaskId } from "../../../machines/launcher/model/ids";
-import type { StatusV1, TaskV1 } from "../../../machines/launcher/model/mesos-json";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import { parseTaskId } from "../../../machines/runtime/model/ids";
+import type { StatusV1, TaskV1 } from "../../../machines/runtime/model/mesos-json";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 
 /** Midnight of the day of all runs, in seconds since 1970. Other times are seconds after it. */
 const DAY = Date.UTC(2027, 0, 1) / 1000;

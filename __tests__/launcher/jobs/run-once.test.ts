@@ -7,9 +7,9 @@ import { ListedRuns } from "../../../machines/launcher/jobs/listed-runs";
 import { Planner } from "../../../machines/launcher/jobs/planner";
 import { type Run, runId } from "../../../machines/launcher/jobs/runs";
 import { isRefusal, Starter } from "../../../machines/launcher/jobs/starter";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import type { FrameworkJson, GetTasks, MasterState } from "../../../machines/launcher/model/mesos-json";
-import { type Task, type View, viewOf } from "../../../machines/launcher/model/view";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import type { FrameworkJson, GetTasks, MasterState } from "../../../machines/runtime/model/mesos-json";
+import { type Task, type View, viewOf } from "../../../machines/runtime/model/view";
 import {
   agentJson,
   definitionOf,

@@ -1,7 +1,7 @@
 import { parseUpdate } from "../../../machines/launcher/daemon/execute-output";
 import type { Update } from "../../../machines/launcher/daemon/part";
 import { exceededLimit, parseLimitation, statusesOf } from "../../../machines/launcher/model/memory";
-import type { TaskV1 } from "../../../machines/launcher/model/mesos-json";
+import type { TaskV1 } from "../../../machines/runtime/model/mesos-json";
 import { detailsOf } from "../../../machines/launcher/services/backoff";
 
 /** Mesos' message with version 2 of control groups. */

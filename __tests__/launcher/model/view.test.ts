@@ -1,7 +1,7 @@
-import { LABELS } from "../../../machines/launcher/model/definition";
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import type { MasterState, TaskJson } from "../../../machines/launcher/model/mesos-json";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import type { MasterState, TaskJson } from "../../../machines/runtime/model/mesos-json";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { agentJson, frameworkJson, masterState, type TaskOptions, taskJson } from "../support/mesos-state";
 
 const TASK = "web-1-20260101000000";

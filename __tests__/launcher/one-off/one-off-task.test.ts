@@ -7,11 +7,11 @@ import {
   LABELS,
   parseJson,
   type TaskInfo,
-} from "../../../machines/launcher/model/definition";
-import { viewOf } from "../../../machines/launcher/model/view";
+} from "../../../machines/runtime/model/definition";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { membersOf } from "../../../machines/launcher/protection/members";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../machines/launcher/protection/one-offs";
-import { permissionsOf } from "../../../machines/launcher/protection/permissions";
+import { permissionsOf } from "../../../machines/agent/protection/permissions";
 import type { Policy } from "../../../machines/launcher/protection/policies";
 import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";

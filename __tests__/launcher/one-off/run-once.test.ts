@@ -1,5 +1,5 @@
-import { offersLock } from "../../../machines/launcher/model/paths";
-import type { ProcessListener } from "../../../machines/launcher/system/ports";
+import { offersLock } from "../../../machines/runtime/model/paths";
+import type { ProcessListener } from "../../../machines/runtime/system/ports";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import type { RunOnce } from "../../../lib/contracts/requests/run-once";
 import { Session } from "../../../client/cluster/launcher/session";

@@ -1,7 +1,7 @@
 import { startRun } from "../../../machines/launcher/jobs/start-run";
 import { lineOf, runId } from "../../../machines/launcher/jobs/runs";
-import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { pinsPart } from "../../../machines/launcher/pins/pinner";
 import { pinned, readPin, writePin } from "../../../machines/launcher/pins/pins";
 import { RunningLauncher } from "../daemon/running-launcher";

@@ -1,4 +1,4 @@
-import type { Member } from "../../../machines/launcher/protection/members";
+import type { Member } from "../../../machines/runtime/feed/network-tables";
 
 /** The agent of every `member`, unless `more` names another. */
 export const AGENT = "10.0.0.5";

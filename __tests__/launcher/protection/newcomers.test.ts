@@ -1,5 +1,5 @@
 import type { Launcher } from "../../../machines/launcher/daemon/part";
-import type { View } from "../../../machines/launcher/model/view";
+import type { View } from "../../../machines/runtime/model/view";
 import { Newcomers } from "../../../machines/launcher/protection/newcomers";
 
 const VIEW = {

@@ -1,20 +1,20 @@
-import { forMesos } from "../../../machines/launcher/services/container-start";
-import type { Task, View, Visitor } from "../../../machines/launcher/model/view";
-import { isAddress, type Member, membersOf } from "../../../machines/launcher/protection/members";
 import {
   type Addresses,
   addressesOf,
   type Permissions,
   permissionsOf,
-} from "../../../machines/launcher/protection/permissions";
+} from "../../../machines/agent/protection/permissions";
+import { membersOf } from "../../../machines/launcher/protection/members";
 import {
   amendedNames,
-  isAnyProtected,
   keepFormerLinks,
   type Policy,
   type PolicyLink,
   readPolicy,
 } from "../../../machines/launcher/protection/policies";
+import { forMesos } from "../../../machines/launcher/services/container-start";
+import { isAddress, isAnyProtected, type Member } from "../../../machines/runtime/feed/network-tables";
+import type { Task, View, Visitor } from "../../../machines/runtime/model/view";
 import { TestHost } from "../support/test-host";
 import { AGENT, member } from "./member";
 

@@ -1,11 +1,12 @@
-import { pathsOf } from "../../../machines/launcher/model/paths";
-import type { View } from "../../../machines/launcher/model/view";
-import { containerRules } from "../../../machines/launcher/protection/container-rules";
-import { type Member, membersOf } from "../../../machines/launcher/protection/members";
-import { addressesOf, permissionsOf } from "../../../machines/launcher/protection/permissions";
+import type { Member } from "../../../machines/runtime/feed/network-tables";
+import { containerRules } from "../../../machines/agent/protection/container-rules";
+import { addressesOf, permissionsOf } from "../../../machines/agent/protection/permissions";
+import { membersOf } from "../../../machines/launcher/protection/members";
 import { keepFormerLinks, type Policy, readPolicy } from "../../../machines/launcher/protection/policies";
 import { isDeclared, refusalsIn, refusalText } from "../../../machines/launcher/protection/refusals";
-import type { Files } from "../../../machines/launcher/system/ports";
+import { pathsOf } from "../../../machines/runtime/model/paths";
+import type { View } from "../../../machines/runtime/model/view";
+import type { Files } from "../../../machines/runtime/system/ports";
 import { AGENT, member } from "./member";
 
 const link = (port: number) => ({ to: "db", protocol: "tcp", port }) as const;

@@ -1,8 +1,8 @@
 /** The exact text of the rules. `__tests__/rootfs/protection` tests what a kernel does with it. */
-import type { Member } from "../../../machines/launcher/protection/members";
-import type { Addresses, Permissions } from "../../../machines/launcher/protection/permissions";
+import type { Member } from "../../../machines/runtime/feed/network-tables";
+import type { Addresses, Permissions } from "../../../machines/agent/protection/permissions";
+import { rulesOf } from "../../../machines/agent/protection/rules";
 import type { Access, Policy } from "../../../machines/launcher/protection/policies";
-import { rulesOf } from "../../../machines/launcher/protection/rules";
 
 interface Scene extends Partial<Member>, Partial<Permissions>, Partial<Addresses> {}
 

@@ -1,6 +1,6 @@
-import { LABELS } from "../../../machines/launcher/model/definition";
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import type { FrameworkJson } from "../../../machines/launcher/model/mesos-json";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import type { FrameworkJson } from "../../../machines/runtime/model/mesos-json";
 import * as commands from "../../../machines/launcher/reboots/commands";
 import { agentJson, frameworkJson, taskJson, type TaskOptions } from "../support/mesos-state";
 import { AGENTS, MASTERS, TestMaster } from "./test-master";

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
-import type { FrameworkJson } from "../../../machines/launcher/model/mesos-json";
-import { pathsOf } from "../../../machines/launcher/model/paths";
+import type { FrameworkJson } from "../../../machines/runtime/model/mesos-json";
+import { pathsOf } from "../../../machines/runtime/model/paths";
 import { type FirstMaster, rebootPaths } from "../../../machines/launcher/reboots/first-master";
-import type { Processes } from "../../../machines/launcher/system/ports";
+import type { Processes } from "../../../machines/runtime/system/ports";
 import { MemoryFiles } from "../support/memory-files";
 import { agentJson, masterState } from "../support/mesos-state";
 import { SimulatedClock } from "../support/simulated-clock";

@@ -1,6 +1,6 @@
-import { ownLines } from "../../../machines/launcher/commands/reports/sandbox";
-import type { GetTasks } from "../../../machines/launcher/model/mesos-json";
 import { logText } from "../../../lib/contracts/requests/logs";
+import { ownLines } from "../../../machines/runtime/model/executor-lines";
+import type { GetTasks } from "../../../machines/runtime/model/mesos-json";
 import { definitionOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { attempt, record, serveFiles, TASK } from "./support";

@@ -1,7 +1,7 @@
 import { progressOf, Stability } from "../../../machines/launcher/commands/reports/progress";
 import { readService } from "../../../machines/launcher/model/declared";
-import type { MasterState, TaskJson } from "../../../machines/launcher/model/mesos-json";
-import { onlyService, viewOf } from "../../../machines/launcher/model/view";
+import type { MasterState, TaskJson } from "../../../machines/runtime/model/mesos-json";
+import { onlyService, viewOf } from "../../../machines/runtime/model/view";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -1,8 +1,8 @@
 import { isLeading } from "../../../machines/launcher/commands/reports/is-leading";
 import { status } from "../../../machines/launcher/commands/reports/status";
 import { tellStatus } from "../../../machines/launcher/commands/reports/tell-status";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import type { AgentJson, TaskJson } from "../../../machines/launcher/model/mesos-json";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import type { AgentJson, TaskJson } from "../../../machines/runtime/model/mesos-json";
 import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";

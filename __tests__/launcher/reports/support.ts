@@ -1,5 +1,5 @@
-import { LABELS } from "../../../machines/launcher/model/definition";
-import type { StatusV1, TaskV1 } from "../../../machines/launcher/model/mesos-json";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import type { StatusV1, TaskV1 } from "../../../machines/runtime/model/mesos-json";
 import { NEW_RECORD, recordFile, type TaskRecord } from "../../../machines/launcher/model/record";
 import type { TestHost } from "../support/test-host";
 

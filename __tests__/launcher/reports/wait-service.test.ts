@@ -2,8 +2,8 @@ import { awaitService } from "../../../machines/launcher/commands/reports/wait-s
 import { ownContext } from "../../../machines/launcher/commands/run-command";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { writeCompletion } from "../../../machines/launcher/model/completion";
-import type { TaskInfo } from "../../../machines/launcher/model/definition";
-import type { AgentJson, TaskJson } from "../../../machines/launcher/model/mesos-json";
+import type { TaskInfo } from "../../../machines/runtime/model/definition";
+import type { AgentJson, TaskJson } from "../../../machines/runtime/model/mesos-json";
 import { routesFile } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";

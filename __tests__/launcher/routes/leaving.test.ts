@@ -1,7 +1,7 @@
 import type { Command } from "../../../machines/launcher/commands/command";
 import { ROUTE_COMMANDS } from "../../../machines/launcher/commands/routes";
-import type { FrameworkJson } from "../../../machines/launcher/model/mesos-json";
-import { type Task, viewOf } from "../../../machines/launcher/model/view";
+import type { FrameworkJson } from "../../../machines/runtime/model/mesos-json";
+import { type Task, viewOf } from "../../../machines/runtime/model/view";
 import { secondsUntilLeft } from "../../../machines/launcher/routes/leaving";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
 import { masterState } from "../support/mesos-state";

@@ -1,10 +1,10 @@
-import type { PollIntervals, Launcher } from "../../../machines/launcher/daemon/part";
-import type { Rows } from "../../../machines/launcher/feed/table";
+import type { Launcher, PollIntervals } from "../../../machines/launcher/daemon/part";
 import type { TopicWriter } from "../../../machines/launcher/feed/topic-writer";
-import { viewOf } from "../../../machines/launcher/model/view";
 import { routesPart } from "../../../machines/launcher/routes/publisher";
-import { idOf } from "../../../machines/launcher/routes/router";
 import { installRoutes, uninstallRoutes } from "../../../machines/launcher/routes/service-routes";
+import type { Rows } from "../../../machines/runtime/feed/table";
+import { viewOf } from "../../../machines/runtime/model/view";
+import { idOf } from "../../../machines/runtime/router/encryption";
 import { masterState } from "../support/mesos-state";
 import { routed, RoutedHost } from "./routed-host";
 

@@ -1,5 +1,5 @@
-import { LABELS } from "../../../machines/launcher/model/definition";
-import type { FrameworkJson } from "../../../machines/launcher/model/mesos-json";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import type { FrameworkJson } from "../../../machines/runtime/model/mesos-json";
 import { frameworkJson, taskJson, type TaskOptions } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

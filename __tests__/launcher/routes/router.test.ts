@@ -2,12 +2,13 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathsOf } from "../../../machines/launcher/model/paths";
-import { decrypt, encrypt, idOf, queryRoutes, routerSecret } from "../../../machines/launcher/routes/router";
+import { queryRoutes, routerSecret } from "../../../machines/launcher/routes/router";
 import { shareRoutes } from "../../../machines/launcher/routes/service-routes";
-import { nodeDisk } from "../../../machines/launcher/system/node-disk";
-import { nodeProcesses } from "../../../machines/launcher/system/node-processes";
-import type { Host } from "../../../machines/launcher/system/ports";
+import { pathsOf } from "../../../machines/runtime/model/paths";
+import { decrypt, encrypt, idOf } from "../../../machines/runtime/router/encryption";
+import { nodeDisk } from "../../../machines/runtime/system/node-disk";
+import { nodeProcesses } from "../../../machines/runtime/system/node-processes";
+import type { Host } from "../../../machines/runtime/system/ports";
 import { TestHost } from "../support/test-host";
 
 describe("the real router.sh", () => {

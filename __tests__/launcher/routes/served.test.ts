@@ -1,4 +1,4 @@
-import { viewOf } from "../../../machines/launcher/model/view";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { servedLines } from "../../../machines/launcher/routes/served";
 import { agentJson, masterState, type TaskOptions } from "../support/mesos-state";
 import { routed } from "./routed-host";

@@ -1,10 +1,10 @@
-import { askLeader } from "../../../machines/launcher/feed/call";
+import { askLeader } from "../../../machines/launcher/feed/ask-leader";
 import { installRoutes, prepareRoutes } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState, specOf } from "../support/mesos-state";
 import { AWAIT_ROUTES } from "./awaited-routes";
 import { RoutedHost } from "./routed-host";
 
-jest.mock("../../../machines/launcher/feed/call");
+jest.mock("../../../machines/launcher/feed/ask-leader");
 
 const printed = (stdout: string) => ({ code: 0, stdout, stderr: "" });
 

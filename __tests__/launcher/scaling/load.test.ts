@@ -1,6 +1,6 @@
 import { requestCounts } from "../../../machines/agent/routes/request-counts";
 import { readService } from "../../../machines/launcher/model/declared";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { loadOf, type Reading } from "../../../machines/launcher/scaling/load";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";

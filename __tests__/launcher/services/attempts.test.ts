@@ -1,11 +1,11 @@
 import type { LaunchRequest, LaunchResult, RunResult } from "../../../machines/launcher/daemon/part";
 import { type Outcome as RunOutcome, startRun } from "../../../machines/launcher/jobs/start-run";
 import { type Installed, readService } from "../../../machines/launcher/model/declared";
-import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
-import type { MasterState } from "../../../machines/launcher/model/mesos-json";
+import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
+import type { MasterState } from "../../../machines/runtime/model/mesos-json";
 import type { TaskRecord } from "../../../machines/launcher/model/record";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { Attempt, type Outcome } from "../../../machines/launcher/services/attempt";
 import { Recorder } from "../../../machines/launcher/services/recorder";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";

@@ -1,11 +1,11 @@
-import { REPORT_COMMANDS } from "../../../machines/launcher/commands/reports";
 import type { Command } from "../../../machines/launcher/commands/command";
+import { REPORT_COMMANDS } from "../../../machines/launcher/commands/reports";
 import { EventReader } from "../../../machines/launcher/events/event-files";
+import { Broadcast } from "../../../machines/launcher/feed/broadcast";
 import { damagedFiles } from "../../../machines/launcher/model/damage";
 import { readService } from "../../../machines/launcher/model/declared";
 import { routeLines } from "../../../machines/launcher/routes/service-routes";
-import { Broadcast } from "../../../machines/launcher/feed/broadcast";
-import { POLICIES } from "../../../machines/launcher/protection/tables";
+import { POLICIES } from "../../../machines/runtime/feed/network-tables";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { definitionOf, jobRecord } from "../support/mesos-state";
 import type { TestHost } from "../support/test-host";

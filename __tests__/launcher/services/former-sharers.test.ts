@@ -1,7 +1,7 @@
 import { readDefinition, readService } from "../../../machines/launcher/model/declared";
-import type { TaskInfo } from "../../../machines/launcher/model/definition";
+import type { TaskInfo } from "../../../machines/runtime/model/definition";
 import { sharersOf } from "../../../machines/launcher/model/sharers";
-import { viewOf } from "../../../machines/launcher/model/view";
+import { viewOf } from "../../../machines/runtime/model/view";
 import { readVolumeUse } from "../../../machines/launcher/model/volume-use";
 import { volumesObstacle } from "../../../machines/launcher/services/volumes";
 import { agentJson, masterState, taskJson, jobSettings, volumeOf } from "../support/mesos-state";

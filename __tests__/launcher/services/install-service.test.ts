@@ -1,4 +1,4 @@
-import { serviceLock } from "../../../machines/launcher/model/paths";
+import { serviceLock } from "../../../machines/runtime/model/paths";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { sha256 } from "../../../lib/private/hash";
 import { agentJson, frameworkJson, masterState, taskJson } from "../support/mesos-state";

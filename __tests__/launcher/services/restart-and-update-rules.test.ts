@@ -1,8 +1,8 @@
 import { readService, type Service } from "../../../machines/launcher/model/declared";
-import { LABELS } from "../../../machines/launcher/model/definition";
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
-import { type Leader, type Task, viewOf } from "../../../machines/launcher/model/view";
+import { LABELS } from "../../../machines/runtime/model/definition";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
+import { type Leader, type Task, viewOf } from "../../../machines/runtime/model/view";
 import {
   type ReconcileContext,
   type Plan,

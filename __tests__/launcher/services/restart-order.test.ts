@@ -1,9 +1,9 @@
 import type { Update } from "../../../machines/launcher/daemon/part";
 import type { Installed } from "../../../machines/launcher/model/declared";
-import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 import { NEW_RECORD, type Restarts, type TaskRecord } from "../../../machines/launcher/model/record";
-import type { Task } from "../../../machines/launcher/model/view";
+import type { Task } from "../../../machines/runtime/model/view";
 import {
   backOff,
   detailsOf,

@@ -1,4 +1,4 @@
-import type { Agent } from "../../../machines/launcher/model/view";
+import type { Agent } from "../../../machines/runtime/model/view";
 import { type Demand, keptFrom, nextToMove } from "../../../machines/launcher/services/room-rules";
 
 /** Agents with so many free CPUs. The first has the volume. */

@@ -1,6 +1,6 @@
 import { startIn } from "../../../lib/contracts/container-spec";
-import type { Mount, TaskInfo } from "../../../machines/launcher/model/definition";
-import type { Amounts, Executor } from "../../../machines/launcher/model/mesos-json";
+import type { Mount, TaskInfo } from "../../../machines/runtime/model/definition";
+import type { Amounts, Executor } from "../../../machines/runtime/model/mesos-json";
 import { volumeRefusal } from "../../../machines/launcher/services/volume-mounts";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, definitionOf, taskJson, sharing } from "../support/mesos-state";

@@ -1,8 +1,8 @@
 import { FILL_COMMAND } from "../../../lib/contracts/fill-request";
-import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { MOVING_LABEL } from "../../../machines/launcher/model/framework-info";
-import { parsePeriods } from "../../../machines/launcher/model/periods";
-import { parseCurlSettings } from "../../../machines/launcher/system/curl-settings";
+import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
+import { parsePeriods } from "../../../machines/runtime/model/periods";
+import { parseCurlSettings } from "../../../machines/runtime/system/curl-settings";
 import { type Execute, RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, definitionOf, frameworkJson, taskJson } from "../support/mesos-state";
 

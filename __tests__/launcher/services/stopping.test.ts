@@ -1,4 +1,4 @@
-import { serviceLock } from "../../../machines/launcher/model/paths";
+import { serviceLock } from "../../../machines/runtime/model/paths";
 import { recordFile } from "../../../machines/launcher/model/record";
 import { definitionOf, frameworkJson, masterState, taskJson, jobRecord } from "../support/mesos-state";
 import { FIRST, Master, SECOND, SILENT } from "./master";

@@ -1,10 +1,6 @@
+import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
-import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
-import type { AgentJson, AgentState, Executor, TaskJson } from "../../../machines/launcher/model/mesos-json";
-import { viewOf } from "../../../machines/launcher/model/view";
 import {
-  heldVolumes,
   isRival,
   listedMounts,
   readVolumeUse,
@@ -12,15 +8,18 @@ import {
   withShares,
 } from "../../../machines/launcher/model/volume-use";
 import { volumesObstacle } from "../../../machines/launcher/services/volumes";
-import type { TaskVersion } from "../../../lib/contracts/task-spec";
+import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
+import type { AgentJson, AgentState, Executor, TaskJson } from "../../../machines/runtime/model/mesos-json";
+import { heldVolumes, viewOf } from "../../../machines/runtime/model/view";
 import {
   agentJson,
   definitionOf,
   frameworkJson,
-  masterState,
-  taskJson,
   jobSettings,
+  masterState,
   sharing,
+  taskJson,
 } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

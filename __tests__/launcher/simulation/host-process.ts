@@ -1,7 +1,7 @@
-import { pathsOf } from "../../../machines/launcher/model/paths";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
-import { durableFiles } from "../../../machines/launcher/system/durable-files";
-import type { Clock, Files, Finished, Host, Processes } from "../../../machines/launcher/system/ports";
+import { pathsOf } from "../../../machines/runtime/model/paths";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
+import { durableFiles } from "../../../machines/runtime/system/durable-files";
+import type { Clock, Files, Finished, Host, Processes } from "../../../machines/runtime/system/ports";
 import { MemoryNetwork } from "../support/memory-network";
 import { SimulatedClock } from "../support/simulated-clock";
 import { VolatileDisk } from "../support/volatile-disk";

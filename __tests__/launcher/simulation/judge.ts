@@ -1,6 +1,6 @@
-import { labelOf, valueIn } from "../../../machines/launcher/model/definition";
-import { isLive } from "../../../machines/launcher/model/mesos-json";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { labelOf, valueIn } from "../../../machines/runtime/model/definition";
+import { isLive } from "../../../machines/runtime/model/mesos-json";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 import type { Cluster } from "./mesos/cluster";
 import { MesosExecute } from "./mesos/mesos-execute";
 import type { Listed, Task, Witness } from "./mesos/task";

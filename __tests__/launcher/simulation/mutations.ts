@@ -12,7 +12,7 @@ export interface PlantedFault extends Mutation {
 export const PLANTED_FAULTS: readonly PlantedFault[] = [
   {
     name: "does not ask the agent whether a volume is free",
-    file: "services/volumes.ts",
+    file: "launcher/services/volumes.ts",
     from: "volumesUser(state, task, use) ??",
     to: "",
     violation: "two writers",
@@ -20,7 +20,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "lets every service share a volume that some do",
-    file: "model/volume-use.ts",
+    file: "launcher/model/volume-use.ts",
     from: '?.includes(service ?? "") === false',
     to: "?.length === 0",
     violation: "two writers",
@@ -28,7 +28,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "does not ask the agents for their runs after an election",
-    file: "jobs/census.ts",
+    file: "launcher/jobs/census.ts",
     from: "if (this.lacks === undefined) return;",
     to: "return void (this.lacks = undefined);",
     violation: "run twice",
@@ -36,7 +36,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "updates all replicas at once",
-    file: "services/restart-and-update-rules.ts",
+    file: "launcher/services/restart-and-update-rules.ts",
     from: "awaited = awaitedReplicas(stages);",
     to: "",
     violation: "too many taken away",
@@ -44,7 +44,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "subscribes without a failover timeout",
-    file: "model/framework-info.ts",
+    file: "runtime/model/framework-info.ts",
     from: "failover_timeout: FAILOVER_SEC,",
     to: "",
     violation: "needless end",
@@ -52,7 +52,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "does not wait for the agents of a new leader",
-    file: "services/restart-and-update-rules.ts",
+    file: "launcher/services/restart-and-update-rules.ts",
     from: "if (!isSettled)",
     to: "if (false)",
     violation: "needless start",
@@ -60,7 +60,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "does not flush its writes",
-    file: "system/durable-files.ts",
+    file: "runtime/system/durable-files.ts",
     from: "if (isLasting(path)) disk.sync(draft);",
     to: "",
     violation: "lost file",
@@ -68,7 +68,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "forgets which services were removed",
-    file: "daemon/process.ts",
+    file: "launcher/daemon/process.ts",
     from: "this.endStrays(owns);",
     to: "",
     violation: "no recovery",
@@ -76,7 +76,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "takes every end of a task for a completion",
-    file: "services/service-runner.ts",
+    file: "launcher/services/service-runner.ts",
     from: 'state !== "TASK_FINISHED"',
     to: "false",
     violation: "no recovery",

@@ -75,10 +75,10 @@ async function bundle(mutation: Mutation | undefined): Promise<string> {
 }
 
 function mutating({ file, from, to }: Mutation): Plugin {
-  const path = join(__dirname, "../../../machines/launcher", file);
+  const path = join(__dirname, "../../../machines", file);
   const parts = readFileSync(path, "utf8").split(from);
-  if (parts.length !== 2) throw new Error(`launcher/${file} must contain this once, to be mutated: ${from}`);
-  const filter = new RegExp(`/launcher/${file}$`);
+  if (parts.length !== 2) throw new Error(`machines/${file} must contain this once, to be mutated: ${from}`);
+  const filter = new RegExp(`/machines/${file}$`);
   return {
     name: "mutation",
     setup: (bundler) => bundler.onLoad({ filter }, () => ({ contents: parts.join(to), loader: "ts" })),

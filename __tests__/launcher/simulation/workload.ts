@@ -1,5 +1,5 @@
 /** The services and jobs that a simulation deploys. */
-import { sharedResource } from "../../../machines/launcher/model/definition";
+import { sharedResource } from "../../../machines/runtime/model/definition";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import type { RestartLimit, TaskSpec, VolumeSpec } from "../../../lib/contracts/task-spec";
 import { jobSettings, specOf } from "../support/mesos-state";

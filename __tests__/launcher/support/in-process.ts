@@ -2,7 +2,7 @@
 import { HANDLERS } from "../../../machines/launcher/api/handlers";
 import { ApiSession } from "../../../machines/launcher/api/session";
 import type { LauncherClient } from "../../../machines/launcher/commands/command";
-import type { Host } from "../../../machines/launcher/system/ports";
+import type { Host } from "../../../machines/runtime/system/ports";
 import { Masters } from "../../../client/cluster/launcher/masters";
 import { type Channel, type ChannelListener, LauncherError } from "../../../client/cluster/launcher/session";
 

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { LABELS } from "../../../machines/launcher/model/definition";
+import { LABELS } from "../../../machines/runtime/model/definition";
 import { withRetries } from "../../../machines/launcher/services/check-retries";
 import { shipped } from "../../rootfs/sandbox";
 import { definitionOf } from "./mesos-state";

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { Clock, Files } from "../../../machines/launcher/system/ports";
+import type { Clock, Files } from "../../../machines/runtime/system/ports";
 
 /** Files in memory. As on a disk, a file needs its folder. */
 export class MemoryFiles implements Files {

@@ -4,7 +4,7 @@ import type {
   ConnectionListener,
   Network,
   PortListener,
-} from "../../../machines/launcher/system/ports";
+} from "../../../machines/runtime/system/ports";
 
 const DELAY_SEC = 0.001;
 

@@ -1,13 +1,13 @@
 /** Answers of Mesos for tests, in few words. */
-import { LABELS, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { FAILOVER_SEC, FRAMEWORK_NAME } from "../../../machines/launcher/model/framework-info";
-import { parseTaskId } from "../../../machines/launcher/model/ids";
+import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { FAILOVER_SEC, FRAMEWORK_NAME } from "../../../machines/runtime/model/framework-info";
+import { parseTaskId } from "../../../machines/runtime/model/ids";
 import type {
   AgentJson,
   FrameworkJson,
   MasterState,
   TaskJson,
-} from "../../../machines/launcher/model/mesos-json";
+} from "../../../machines/runtime/model/mesos-json";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import type { JobSettings, TaskSpec, TaskVersion, VolumeSpec } from "../../../lib/contracts/task-spec";
 

@@ -5,10 +5,10 @@ import type {
   RunResult,
 } from "../../../machines/launcher/daemon/part";
 import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
-import type { TaskInfo } from "../../../machines/launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../machines/launcher/model/ids";
-import type { Executor } from "../../../machines/launcher/model/mesos-json";
-import { type Leader, type View, viewOf } from "../../../machines/launcher/model/view";
+import type { TaskInfo } from "../../../machines/runtime/model/definition";
+import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
+import type { Executor } from "../../../machines/runtime/model/mesos-json";
+import { type Leader, type View, viewOf } from "../../../machines/runtime/model/view";
 import { agentJson, masterState } from "./mesos-state";
 import { TestHost } from "./test-host";
 

@@ -1,6 +1,6 @@
 /** A short form for the requests of deploys: words for the parameters, files for an upload, and the outcome as a command would have it. */
 import { parseOwner } from "../../../machines/launcher/commands/owners";
-import type { Files } from "../../../machines/launcher/system/ports";
+import type { Files } from "../../../machines/runtime/system/ports";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
 import type { Kind, Owner, Upload } from "../../../lib/contracts/requests/deploys";

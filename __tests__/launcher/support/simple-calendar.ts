@@ -1,4 +1,4 @@
-import type { Finished } from "../../../machines/launcher/system/ports";
+import type { Finished } from "../../../machines/runtime/system/ports";
 
 const PERIODS: Readonly<Record<string, number>> = { minutely: 60, hourly: 3600, daily: 86_400 };
 

@@ -1,4 +1,4 @@
-import type { Clock } from "../../../machines/launcher/system/ports";
+import type { Clock } from "../../../machines/runtime/system/ports";
 
 interface Timer {
   readonly at: number;

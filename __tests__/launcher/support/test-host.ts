@@ -1,12 +1,12 @@
 import type { Command, Context, LauncherClient } from "../../../machines/launcher/commands/command";
 import { runCommand } from "../../../machines/launcher/commands/run-command";
-import { labelOf, type TaskInfo } from "../../../machines/launcher/model/definition";
-import { parseTaskId } from "../../../machines/launcher/model/ids";
-import type { MasterState } from "../../../machines/launcher/model/mesos-json";
-import { pathsOf } from "../../../machines/launcher/model/paths";
-import { DEFAULT_PERIODS } from "../../../machines/launcher/model/periods";
+import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
+import { parseTaskId } from "../../../machines/runtime/model/ids";
+import type { MasterState } from "../../../machines/runtime/model/mesos-json";
+import { pathsOf } from "../../../machines/runtime/model/paths";
+import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
-import type { Host, Mesos, Processes, Web } from "../../../machines/launcher/system/ports";
+import type { Host, Mesos, Processes, Web } from "../../../machines/runtime/system/ports";
 import type { EventOf, ParamsOf, RequestName } from "../../../lib/contracts/requests";
 import type { Ask } from "../../../client/cluster/launcher/masters";
 import { Session } from "../../../client/cluster/launcher/session";

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { Disk } from "../../../machines/launcher/system/ports";
+import type { Disk } from "../../../machines/runtime/system/ports";
 import { MemoryFiles } from "./memory-files";
 
 /** The content of a path before a change: a text, a folder or nothing. */

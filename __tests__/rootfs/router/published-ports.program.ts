@@ -3,7 +3,7 @@ import { once } from "node:events";
 import * as http from "node:http";
 import * as net from "node:net";
 import { LoopbackFeed } from "../../../development/kernel-agent/loopback-feed";
-import { REPLICAS, ROUTES, rowsOfLines } from "../../../machines/launcher/routes/tables";
+import { REPLICAS, ROUTES, rowsOfLines } from "../../../machines/runtime/feed/route-tables";
 import { FEED_PORT } from "../../../lib/contracts/ports";
 import { programText } from "../../../lib/machine/programs";
 import { routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";

@@ -7,7 +7,7 @@ import type { Machine } from "../../../machines/agent/machine";
 import { askHaproxy } from "../../../machines/agent/routes";
 import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
 import { nodeMachine } from "../../../machines/agent/system/node-machine";
-import { type Table, Tables } from "../../../machines/launcher/feed/table";
+import { type Table, Tables } from "../../../machines/runtime/feed/table";
 import {
   CERTIFICATES,
   type Hold,
@@ -15,8 +15,8 @@ import {
   REPLICAS,
   ROUTES,
   rowsOfLines,
-} from "../../../machines/launcher/routes/tables";
-import type { Finished } from "../../../machines/launcher/system/ports";
+} from "../../../machines/runtime/feed/route-tables";
+import type { Finished } from "../../../machines/runtime/system/ports";
 import type { PrivateNetwork } from "./private-network";
 import { RouterMachine } from "./router-machine";
 

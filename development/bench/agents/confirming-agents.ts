@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { callLauncher } from "../../../machines/launcher/feed/call";
-import type { Topic } from "../../../machines/launcher/feed/messages";
-import { nodeClock } from "../../../machines/launcher/system/node-clock";
-import { nodeNetwork } from "../../../machines/launcher/system/node-network";
-import type { Host } from "../../../machines/launcher/system/ports";
+import { callLauncher } from "../../../machines/runtime/feed/call";
+import type { Topic } from "../../../machines/runtime/feed/messages";
+import { nodeClock } from "../../../machines/runtime/system/node-clock";
+import { nodeNetwork } from "../../../machines/runtime/system/node-network";
+import type { Host } from "../../../machines/runtime/system/ports";
 import { MASTER } from "../launcher/bench-mesos";
 
 /** With more, this one process would miss the time limit for their greetings. */

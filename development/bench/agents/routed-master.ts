@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync } from "node:fs";
-import { deriveKeys } from "../../../machines/launcher/certificates/keys";
-import { formatCertificates } from "../../../machines/launcher/certificates/store";
-import { pathsOf } from "../../../machines/launcher/model/paths";
+import { deriveKeys } from "../../../machines/runtime/router/keys";
+import { formatCertificates } from "../../../machines/runtime/router/certificates";
+import { pathsOf } from "../../../machines/runtime/model/paths";
 import type { Policy } from "../../../machines/launcher/protection/policies";
 import { share } from "../../../machines/launcher/routes/router";
-import { nodeDisk } from "../../../machines/launcher/system/node-disk";
+import { nodeDisk } from "../../../machines/runtime/system/node-disk";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { AmendingMaster } from "../isolation/amending-master";
 import { GENERATION, type Labels, PORT, taskInfo } from "../large-cluster";

@@ -1,5 +1,5 @@
 import { createServer } from "node:http";
-import { FAILOVER_SEC } from "../../../machines/launcher/model/framework-info";
+import { FAILOVER_SEC } from "../../../machines/runtime/model/framework-info";
 import type { Agent, Task } from "../../../simulation/mesos/cluster-state";
 import { AGENT_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { framework, type Labels } from "../large-cluster";

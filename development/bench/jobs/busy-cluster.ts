@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FAILOVER_SEC } from "../../../machines/launcher/model/framework-info";
+import { FAILOVER_SEC } from "../../../machines/runtime/model/framework-info";
 import { isLive, type Task } from "../../../simulation/mesos/cluster-state";
 import { answerAsAgent } from "../../../simulation/mesos/http/agent-api";
 import { readRequest, sendAnswer } from "../../../simulation/mesos/http/answer";

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MasterState } from "../../../machines/launcher/model/mesos-json";
+import type { MasterState } from "../../../machines/runtime/model/mesos-json";
 import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { type BenchMesos, MASTER } from "./bench-mesos";
 

@@ -1,6 +1,6 @@
 /** The kernel sends a flow to the same replica for as long as its packets come. This finds the flows whose replica has ended. */
-import { type ServiceAddress } from "../../launcher/addresses/table";
 import { ADDRESS_RANGE } from "../../../lib/contracts/address-format";
+import type { ServiceAddress } from "../../runtime/feed/network-tables";
 import { isInReplicaRange, REPLICA_RANGE } from "./replica-addresses";
 import type { Services } from "./rules";
 

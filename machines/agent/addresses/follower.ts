@@ -1,6 +1,6 @@
 /** Installs the kernel rules that translate the fixed addresses of services: in the network of each container, and in that of the agent. */
-import type { Tables } from "../../launcher/feed/table";
-import { MEMBERS } from "../../launcher/protection/tables";
+import { MEMBERS } from "../../runtime/feed/network-tables";
+import type { Tables } from "../../runtime/feed/table";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { hasOwnNetwork, runIn } from "../network/containers";

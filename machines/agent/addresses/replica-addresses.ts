@@ -3,12 +3,18 @@
  * Docker, and a program that looks it up only once keeps working. Every agent derives the same addresses from the feed.
  */
 import { createHash } from "crypto";
-import { ADDRESSES, type ServiceAddress } from "../../launcher/addresses/table";
-import type { Rows, Tables } from "../../launcher/feed/table";
-import { parseTaskId } from "../../launcher/model/ids";
-import { groupBy } from "../../launcher/model/view";
-import { type Application, APPLICATIONS, NAMED_TASKS, type NamedTask } from "../../launcher/names/tables";
 import { containerNameIn } from "../../../lib/contracts/container-format";
+import {
+  ADDRESSES,
+  type Application,
+  APPLICATIONS,
+  NAMED_TASKS,
+  type NamedTask,
+  type ServiceAddress,
+} from "../../runtime/feed/network-tables";
+import type { Rows, Tables } from "../../runtime/feed/table";
+import { parseTaskId } from "../../runtime/model/ids";
+import { groupBy } from "../../runtime/model/view";
 
 /** Only the addresses in use are translated, so tasks still reach other networks in this range. */
 export const REPLICA_RANGE = "10.192.0.0/10";

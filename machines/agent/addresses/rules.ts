@@ -7,9 +7,9 @@
  *
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
-import { type ServiceAddress } from "../../launcher/addresses/table";
-import type { Rows } from "../../launcher/feed/table";
 import { ADDRESS_RANGE } from "../../../lib/contracts/address-format";
+import type { ServiceAddress } from "../../runtime/feed/network-tables";
+import type { Rows } from "../../runtime/feed/table";
 import { isInReplicaRange } from "./replica-addresses";
 
 /** By the name of a service, or by the address of a replica. */

@@ -1,4 +1,4 @@
-import type { Tables } from "../../launcher/feed/table";
+import type { Tables } from "../../runtime/feed/table";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 

@@ -1,6 +1,6 @@
-import { callLauncher } from "../../launcher/feed/call";
-import type { RequestCounts, Topic } from "../../launcher/feed/messages";
-import { pathsOf } from "../../launcher/model/paths";
+import { callLauncher } from "../../runtime/feed/call";
+import type { RequestCounts, Topic } from "../../runtime/feed/messages";
+import { pathsOf } from "../../runtime/model/paths";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { Applier } from "./applier";

@@ -1,7 +1,7 @@
-import type { TableChange } from "../../launcher/feed/messages";
-import { changedRows } from "../../launcher/feed/published-table";
-import { Tables } from "../../launcher/feed/table";
-import { parseJson } from "../../launcher/model/definition";
+import type { TableChange } from "../../runtime/feed/messages";
+import { changedRows } from "../../runtime/feed/published-table";
+import { Tables } from "../../runtime/feed/table";
+import { parseJson } from "../../runtime/model/definition";
 import type { Machine } from "../machine";
 
 /** The tables that launchers have sent. */

@@ -1,5 +1,5 @@
-import type { Aws } from "../../launcher/aws/aws";
-import { parseJson } from "../../launcher/model/definition";
+import type { Aws } from "../../runtime/aws/aws";
+import { parseJson } from "../../runtime/model/definition";
 import type { Batch } from "./log-batches";
 
 interface Answer {

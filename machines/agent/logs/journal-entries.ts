@@ -1,5 +1,5 @@
 /** Reads the journal of tasks. */
-import type { Processes } from "../../launcher/system/ports";
+import type { Processes } from "../../runtime/system/ports";
 
 export const NAMESPACE = "mesos-tasks";
 

@@ -1,5 +1,5 @@
 /** Turns the output of tasks into lines of the journal, such as `carts-1 stdout | Started`. */
-import { withoutChecks } from "../../launcher/commands/reports/sandbox";
+import { withoutChecks } from "../../runtime/model/executor-lines";
 
 /**
  * The replica and the stream of an output, such as `carts-1 stdout`. A task's id ends with the time of its definition.

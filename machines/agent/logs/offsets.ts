@@ -1,4 +1,4 @@
-import type { Disk } from "../../launcher/system/ports";
+import type { Disk } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
 
 export interface OffsetsMachine extends Pick<Machine, "root" | "log"> {

@@ -1,4 +1,4 @@
-import type { Clock } from "../../launcher/system/ports";
+import type { Clock } from "../../runtime/system/ports";
 
 /** The pauses of a loop that waits for changes, and that finishes its work when systemd stops it. */
 export class Pauses {

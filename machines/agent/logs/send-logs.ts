@@ -1,6 +1,6 @@
 /** Sends the output of tasks from the journal to CloudWatch Logs, where each replica of a service has a stream. */
-import type { Disk, Web } from "../../launcher/system/ports";
-import { Aws } from "../../launcher/aws/aws";
+import { Aws } from "../../runtime/aws/aws";
+import type { Disk, Web } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
 import { putBatch } from "./cloudwatch";
 import { NAMESPACE, readJournal } from "./journal-entries";

@@ -1,9 +1,9 @@
 /** Metrics of Mesos, its tasks, Weave, volumes, routes and jobs, in the format of Prometheus. */
 import { MESOS_AGENT_PORT, MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
+import { cached } from "../../runtime/model/cached";
+import { parseJson } from "../../runtime/model/definition";
+import type { Web } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
-import { cached } from "../../launcher/model/cached";
-import { parseJson } from "../../launcher/model/definition";
-import type { Web } from "../../launcher/system/ports";
 import { memorySamples, mesosSamples, type WeaveReport, weaveSamples } from "./samples";
 import { taskSamples } from "./task-samples";
 

@@ -1,5 +1,5 @@
-import { parseTaskId, secondsOf } from "../../launcher/model/ids";
 import { LABELS } from "../../../lib/contracts/definition-format";
+import { parseTaskId, secondsOf } from "../../runtime/model/ids";
 import { samples } from "./samples";
 
 const MIB = 2 ** 20;

@@ -1,5 +1,5 @@
-import type { Rows } from "../../launcher/feed/table";
-import type { NamedProcess, NamedTask } from "../../launcher/names/tables";
+import type { NamedProcess, NamedTask } from "../../runtime/feed/network-tables";
+import type { Rows } from "../../runtime/feed/table";
 
 /** Everything in Mesos that has a name. */
 export interface Cluster {

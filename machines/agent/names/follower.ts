@@ -1,8 +1,13 @@
 /** Keeps the files of the name servers as the feed describes them. dnsmasq answers from them, also while this process is down. */
-import { ADDRESSES } from "../../launcher/addresses/table";
-import type { Tables } from "../../launcher/feed/table";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
-import { MEMBERS, POLICIES } from "../../launcher/protection/tables";
+import {
+  ADDRESSES,
+  APPLICATIONS,
+  MEMBERS,
+  NAMED_PROCESSES,
+  NAMED_TASKS,
+  POLICIES,
+} from "../../runtime/feed/network-tables";
+import type { Tables } from "../../runtime/feed/table";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { AgentServers } from "./agent-servers";

@@ -1,4 +1,4 @@
-import type { NamedProcess } from "../../launcher/names/tables";
+import type { NamedProcess } from "../../runtime/feed/network-tables";
 import type { Machine } from "../machine";
 import { isAddress } from "./hosts";
 import { isDnsName } from "./labels";

@@ -1,9 +1,9 @@
 /** Gets the tables of names from the leader's state, for a cluster without a launcher. Aliases come only from a feed. */
-import type { Rows, Table, Tables } from "../../launcher/feed/table";
-import { DEFAULT_PERIODS } from "../../launcher/model/periods";
-import { isSettled, viewOf } from "../../launcher/model/view";
-import { processRows, taskRows } from "../../launcher/names/rows";
-import { NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
+import { processRows, taskRows } from "../../runtime/feed/name-rows";
+import { NAMED_PROCESSES, NAMED_TASKS } from "../../runtime/feed/network-tables";
+import type { Rows, Table, Tables } from "../../runtime/feed/table";
+import { DEFAULT_PERIODS } from "../../runtime/model/periods";
+import { isSettled, viewOf } from "../../runtime/model/view";
 import type { Machine } from "../machine";
 
 /** Limits of the pause between two requests. */

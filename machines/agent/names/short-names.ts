@@ -1,13 +1,13 @@
 /** The names that a task in an application has besides those of its agent. */
-import type { Application, NamedTask } from "../../launcher/names/tables";
 import { containerNameIn, REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
+import type { Application, NamedTask } from "../../runtime/feed/network-tables";
 import { isInReplicaRange, type Replica } from "../addresses/replica-addresses";
 import type { Fixed } from "./cluster";
 import { addHost, type Hosts } from "./hosts";
 
 /** A task on this agent, which the masters may not know yet. */
-export interface Member {
+export interface LocalTask {
   readonly address: string;
   readonly aliases: readonly string[];
   readonly service?: string;
@@ -79,7 +79,7 @@ function addName(
 
 /** The names that differ for one task. Programs bind to their own names, so these have its address at once, and never a fixed one. */
 export function ownHosts(
-  { address, aliases, service }: Member,
+  { address, aliases, service }: LocalTask,
   ofApplication: Hosts,
   fixed: Fixed,
   replicas: readonly Replica[] = [],

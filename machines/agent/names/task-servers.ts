@@ -1,7 +1,7 @@
 /** Writes the files of the dnsmasq that each task in an application has. */
-import type { Rows } from "../../launcher/feed/table";
-import { groupBy } from "../../launcher/model/view";
-import type { Application, NamedTask } from "../../launcher/names/tables";
+import type { Application, NamedTask } from "../../runtime/feed/network-tables";
+import type { Rows } from "../../runtime/feed/table";
+import { groupBy } from "../../runtime/model/view";
 import { namedReplicas } from "../addresses/replica-addresses";
 import type { Machine } from "../machine";
 import type { Fixed } from "./cluster";

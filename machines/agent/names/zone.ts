@@ -3,8 +3,8 @@
  *
  * @see https://github.com/AVENTER-UG/mesos-dns/blob/v0.9.0/docs/docs/naming.md
  */
-import type { NamedProcess, NamedTask } from "../../launcher/names/tables";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
+import type { NamedProcess, NamedTask } from "../../runtime/feed/network-tables";
 import type { Cluster, Fixed } from "./cluster";
 import { addHost, type Hosts } from "./hosts";
 import { frameworkLabels, isDnsName, labelOf, taskSuffix } from "./labels";

@@ -1,5 +1,5 @@
 /** The containers of this agent, as Mesos leaves them in the file system. */
-import type { Finished } from "../../launcher/system/ports";
+import type { Finished } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
 
 /** How often the folder of containers is looked for until it exists, in seconds. */

@@ -1,5 +1,5 @@
 /** Finds the tasks of this agent that have no client, whether that came by a name, a fixed address or a published port. */
-import type { Drain } from "../../launcher/feed/messages";
+import type { Drain } from "../../runtime/feed/messages";
 import { runInEach } from "../addresses/networks";
 import type { Machine } from "../machine";
 

@@ -1,6 +1,6 @@
-import { Aws } from "../../launcher/aws/aws";
+import { Aws } from "../../runtime/aws/aws";
+import type { Web } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
-import type { Web } from "../../launcher/system/ports";
 
 /** AWS advises to look this often. The notice for a spot instance comes 2 minutes before its end. */
 const LOOK_SEC = 5;

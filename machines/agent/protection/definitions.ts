@@ -1,5 +1,5 @@
-/** The variables that the launcher's `rules.ts` describes. Only the agent knows their values. */
-import { isAddress } from "../../launcher/protection/members";
+/** The variables that `rules.ts` describes. Only the agent knows their values. */
+import { isAddress } from "../../runtime/feed/network-tables";
 import type { Machine } from "../machine";
 import { stateFolder } from "./own-rules";
 

@@ -1,11 +1,9 @@
-import { ADDRESSES } from "../../launcher/addresses/table";
-import type { Rows, Tables } from "../../launcher/feed/table";
-import { isAnyProtected } from "../../launcher/protection/policies";
-import type { ContainerRules } from "../../launcher/protection/container-rules";
-import { AGENTS, MEMBERS, POLICIES } from "../../launcher/protection/tables";
+import { ADDRESSES, AGENTS, isAnyProtected, MEMBERS, POLICIES } from "../../runtime/feed/network-tables";
+import type { Rows, Tables } from "../../runtime/feed/table";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { containersOf, watchContainers } from "../network/containers";
+import type { ContainerRules } from "./container-rules";
 import { lookUpDefinitions } from "./definitions";
 import { LoadedRules } from "./loaded-rules";
 import { ownRules, stateFolder } from "./own-rules";

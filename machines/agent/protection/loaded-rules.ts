@@ -1,8 +1,8 @@
-import type { ContainerRules } from "../../launcher/protection/container-rules";
-import type { Finished } from "../../launcher/system/ports";
+import type { Finished } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
 import { hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
+import type { ContainerRules } from "./container-rules";
 import { stateFolder } from "./own-rules";
 import { refusalLines, RefusalReport } from "./refusal-report";
 

@@ -1,8 +1,7 @@
-import type { Rows } from "../../launcher/feed/table";
-import type { Member } from "../../launcher/protection/members";
-import { isAnyProtected, type Policies } from "../../launcher/protection/policies";
-import { type ContainerRules, containerRules } from "../../launcher/protection/container-rules";
+import { isAnyProtected, type Member, type Policies } from "../../runtime/feed/network-tables";
+import type { Rows } from "../../runtime/feed/table";
 import type { Machine } from "../machine";
+import { type ContainerRules, containerRules } from "./container-rules";
 
 /** The folder with the files of the unit `network`. Scripts of the agent read some of them. */
 export const stateFolder = ({ root }: Machine): string => `${root}/run/cdktf-mesos-protection`;

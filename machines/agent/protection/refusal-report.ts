@@ -1,6 +1,6 @@
-import { RECORDS } from "../../launcher/protection/rules";
 import type { Machine } from "../machine";
 import { stateFolder } from "./own-rules";
+import { RECORDS } from "./rules";
 
 /** The pause between two readings, the time in which all containers have their turn, and how long an ended one stays, in seconds. */
 const [READ_SEC, ROUND_SEC, KEEP_SEC] = [2, 40, 60];

@@ -1,6 +1,6 @@
 /** The units for logs, metrics and notices. Each is a process of its own, because each has rights that the others must not have. */
-import { nodeDisk } from "../../launcher/system/node-disk";
-import { nodeWeb } from "../../launcher/system/node-web";
+import { nodeDisk } from "../../runtime/system/node-disk";
+import { nodeWeb } from "../../runtime/system/node-web";
 import { keepLogs } from "../logs/keep-logs";
 import { Pauses } from "../logs/pauses";
 import { sendLogs } from "../logs/send-logs";

@@ -2,11 +2,11 @@
  * Keeps the credentials of IAM roles fresh. The script `serve-role` asks for them by making a folder, whose name is a container's id, or
  * `JOB.PID` for a restore. This writes `credentials` or `problem` there, and removes the folder once its owner has ended.
  */
-import type { RoleAnswer, RoleCredentials } from "../../launcher/aws/sts";
-import { callLauncher } from "../../launcher/feed/call";
-import type { RoleRequest } from "../../launcher/feed/messages";
-import { parseJson } from "../../launcher/model/definition";
-import { pathsOf } from "../../launcher/model/paths";
+import type { RoleAnswer, RoleCredentials } from "../../runtime/aws/sts";
+import { callLauncher } from "../../runtime/feed/call";
+import type { RoleRequest } from "../../runtime/feed/messages";
+import { parseJson } from "../../runtime/model/definition";
+import { pathsOf } from "../../runtime/model/paths";
 import type { Machine } from "../machine";
 import { hasContainer } from "../network/containers";
 

@@ -5,7 +5,7 @@ import {
   formatCertificates,
   mergeCertificates,
   parseCertificates,
-} from "../../launcher/certificates/store";
+} from "../../runtime/router/certificates";
 import { outputOf, type Router } from "./router";
 import type { Route } from "./routes";
 

@@ -1,5 +1,5 @@
-import type { Certificate } from "../../launcher/certificates/store";
-import { idOf } from "../../launcher/routes/router";
+import type { Certificate } from "../../runtime/router/certificates";
+import { idOf } from "../../runtime/router/encryption";
 import {
   type CertificateList,
   formatList,

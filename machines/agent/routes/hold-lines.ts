@@ -1,5 +1,5 @@
-import type { Rows } from "../../launcher/feed/table";
-import type { Hold } from "../../launcher/routes/tables";
+import type { Hold } from "../../runtime/feed/route-tables";
+import type { Rows } from "../../runtime/feed/table";
 
 /** Gives each hold an end by this agent's clock, so that it ends even if no launcher answers any more. */
 export class HoldLines {

@@ -1,4 +1,4 @@
-import type { Drain } from "../../launcher/feed/messages";
+import type { Drain } from "../../runtime/feed/messages";
 import type { Machine } from "../machine";
 import { outputOf } from "./router";
 

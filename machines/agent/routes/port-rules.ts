@@ -1,6 +1,6 @@
 /** Published ports, and the rules of nftables by which the kernel forwards them: https://www.netfilter.org/projects/nftables/manpage.html */
-import type { Rows } from "../../launcher/feed/table";
 import { DNS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../../lib/contracts/ports";
+import type { Rows } from "../../runtime/feed/table";
 import type { DeclaredPort, RouterSettings, Service } from "./routes";
 
 export interface ForwardedPort extends DeclaredPort {

@@ -1,4 +1,4 @@
-import type { RequestCounts } from "../../launcher/feed/messages";
+import type { RequestCounts } from "../../runtime/feed/messages";
 
 /**
  * The requests for some services that HAProxy has answered since its last reload. Backends are named `SERVICE:PORT:NUMBER`, and one that

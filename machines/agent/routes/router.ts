@@ -1,4 +1,4 @@
-import { deriveKeys, type Keys } from "../../launcher/certificates/keys";
+import { deriveKeys, type Keys } from "../../runtime/router/keys";
 import type { Machine } from "../machine";
 import { type RouterPaths, routerPaths } from "./paths";
 import type { RouterSettings } from "./routes";

@@ -1,6 +1,13 @@
-import type { Rows, Tables } from "../../launcher/feed/table";
-import { idOf } from "../../launcher/routes/router";
-import { CERTIFICATES, type Hold, HOLDS, REPLICAS, ROUTES, rowsOfLines } from "../../launcher/routes/tables";
+import {
+  CERTIFICATES,
+  type Hold,
+  HOLDS,
+  REPLICAS,
+  ROUTES,
+  rowsOfLines,
+} from "../../runtime/feed/route-tables";
+import type { Rows, Tables } from "../../runtime/feed/table";
+import { idOf } from "../../runtime/router/encryption";
 import type { Follower } from "../follower";
 import type { Machine } from "../machine";
 import { storeCertificates } from "./certificate-files";

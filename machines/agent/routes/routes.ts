@@ -1,5 +1,5 @@
 /** The routes and published ports of services. The masters read the same lines with the router's `lib/routes.jq`. */
-import type { Rows } from "../../launcher/feed/table";
+import type { Rows } from "../../runtime/feed/table";
 
 /** The router's `settings.json` on an agent. */
 export interface RouterSettings {

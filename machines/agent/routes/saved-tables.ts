@@ -1,6 +1,6 @@
-import { type Rows, Tables } from "../../launcher/feed/table";
-import { decrypt, encrypt } from "../../launcher/routes/router";
-import { REPLICAS, ROUTES, rowsOfLines } from "../../launcher/routes/tables";
+import { REPLICAS, ROUTES, rowsOfLines } from "../../runtime/feed/route-tables";
+import { type Rows, Tables } from "../../runtime/feed/table";
+import { decrypt, encrypt } from "../../runtime/router/encryption";
 import type { Router } from "./router";
 import { textOfRows } from "./routes";
 

@@ -1,7 +1,7 @@
 /** The host name of a container, and its `/etc/hosts`. */
-import type { TaskId } from "../../launcher/model/ids";
 import type { Identity } from "../../../lib/contracts/container-spec";
 import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
+import type { TaskId } from "../../runtime/model/ids";
 
 type Replica = Pick<TaskId, "service" | "number">;
 

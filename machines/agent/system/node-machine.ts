@@ -1,11 +1,11 @@
 import { watch } from "fs";
-import { pathsOf } from "../../launcher/model/paths";
-import { durableFiles } from "../../launcher/system/durable-files";
-import { nodeClock } from "../../launcher/system/node-clock";
-import { nodeDisk } from "../../launcher/system/node-disk";
-import { nodeMesos } from "../../launcher/system/node-mesos";
-import { nodeNetwork } from "../../launcher/system/node-network";
-import { nodeProcesses } from "../../launcher/system/node-processes";
+import { pathsOf } from "../../runtime/model/paths";
+import { durableFiles } from "../../runtime/system/durable-files";
+import { nodeClock } from "../../runtime/system/node-clock";
+import { nodeDisk } from "../../runtime/system/node-disk";
+import { nodeMesos } from "../../runtime/system/node-mesos";
+import { nodeNetwork } from "../../runtime/system/node-network";
+import { nodeProcesses } from "../../runtime/system/node-processes";
 import type { Machine } from "../machine";
 
 /** The real agent, with its files below `root`. */

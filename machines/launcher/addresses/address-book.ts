@@ -1,7 +1,7 @@
 import type { FixedAddress } from "../../../lib/contracts/address-format";
+import { hostOf } from "../../runtime/model/mesos-json";
 import type { Launcher } from "../daemon/part";
 import { isDamaged } from "../model/damage";
-import { hostOf } from "../model/mesos-json";
 import { readRemovals, type Removals } from "../model/removals";
 import { amendedNames, amendmentFile } from "../protection/policies";
 import { ADDRESSES_ASSET, assignmentsFile, readFixedAddress, servedFile } from "./address-files";

@@ -1,8 +1,8 @@
 import type { FixedAddress } from "../../../lib/contracts/address-format";
-import { parseJson } from "../model/definition";
-import type { Paths } from "../model/paths";
+import { parseJson } from "../../runtime/model/definition";
+import type { Paths } from "../../runtime/model/paths";
+import type { Host } from "../../runtime/system/ports";
 import { amendmentFile } from "../protection/policies";
-import type { Host } from "../system/ports";
 
 /** The addresses that this master knows. It exists from the first one on. */
 export const assignmentsFile = ({ root }: Paths): string => `${root}/addresses`;

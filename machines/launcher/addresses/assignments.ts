@@ -1,6 +1,6 @@
 /** Decides which service has which address. */
 import { createHash } from "crypto";
-import { isName } from "../model/ids";
+import { isName } from "../../runtime/model/ids";
 
 export interface Assignment {
   readonly name: string;

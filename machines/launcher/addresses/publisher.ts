@@ -1,13 +1,13 @@
 /** Publishes the fixed address of each service, with the replicas behind it. */
+import { ADDRESSES, type ServiceAddress } from "../../runtime/feed/network-tables";
+import { isName } from "../../runtime/model/ids";
+import { groupBy, type Task } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
-import { isName } from "../model/ids";
-import { groupBy, type Task } from "../model/view";
 import { leavingFrameworks } from "../routes/marks";
 import { AddressBook } from "./address-book";
 import type { Assignment } from "./assignments";
 import { type Replica, Replicas } from "./replicas";
-import { ADDRESSES, type ServiceAddress } from "./table";
 import { targetsOf } from "./targets";
 
 const NO_ROWS = new Map<string, ServiceAddress>();

@@ -1,6 +1,6 @@
-import { isSettled, type Task, type View } from "../model/view";
-import { isAddress } from "../protection/members";
-import type { Host } from "../system/ports";
+import { isAddress } from "../../runtime/feed/network-tables";
+import { isSettled, type Task, type View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 
 export type Replica = Task & { readonly address: string };
 

@@ -1,4 +1,4 @@
-import { isSteady, type Task } from "../model/view";
+import { isSteady, type Task } from "../../runtime/model/view";
 
 /**
  * The tasks of a service that get new connections: the healthy ones, or else those that run, as some must be reached to become healthy.

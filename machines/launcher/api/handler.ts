@@ -1,7 +1,7 @@
 import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
 import type { ErrorCode } from "../../../lib/contracts/requests/messages";
+import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";
-import type { Host } from "../system/ports";
 
 /** The launcher's end of a request. */
 export interface Handler<Name extends RequestName> {

@@ -1,7 +1,7 @@
 import { FORMAT } from "../../../lib/contracts/format";
 import type { LauncherMessage } from "../../../lib/contracts/requests/messages";
+import { parseJson } from "../../runtime/model/definition";
 import { type Command, Failure } from "../commands/command";
-import { parseJson } from "../model/definition";
 import { HANDLERS } from "./handlers";
 import { ApiSession } from "./session";
 

@@ -6,10 +6,10 @@ import type {
   LogTopic,
   RequestMessage,
 } from "../../../lib/contracts/requests/messages";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host, Session, SessionPeer } from "../../runtime/system/ports";
 import type { Context, LauncherClient } from "../commands/command";
 import { FORMAT_REFUSAL } from "../commands/format-guard";
-import { parseJson } from "../model/definition";
-import type { Host, Session, SessionPeer } from "../system/ports";
 import { type Handler, type Handlers, Refusal } from "./handler";
 
 /** Answers the requests of one client. They run concurrently. */

@@ -1,7 +1,7 @@
 /** Checks chains that come from outside. It uses `openssl`, as Node 12 cannot read a certificate. */
+import { type Certificate, chainOf } from "../../runtime/router/certificates";
 import type { Master } from "./master";
 import { renewalTime } from "./rules";
-import { type Certificate, chainOf } from "./store";
 
 const PEM = /^-----BEGIN CERTIFICATE-----\n[^-]+-----END CERTIFICATE-----$/gm;
 

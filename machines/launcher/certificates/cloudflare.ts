@@ -4,8 +4,8 @@
  * @see https://developers.cloudflare.com/api/resources/dns/subresources/records/
  * @see https://go-acme.github.io/lego/dns/cloudflare/
  */
-import { parseJson } from "../model/definition";
-import type { Processes } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Processes } from "../../runtime/system/ports";
 
 const API = "https://api.cloudflare.com/client/v4";
 const TTL_SEC = 120;

@@ -1,6 +1,8 @@
 /** Keeps a certificate for each name of a route. The leading master orders those that are missing or old, and the others copy them. */
 import { randomBytes } from "crypto";
-import { decrypt, share } from "../routes/router";
+import { type Certificate, parseCertificates } from "../../runtime/router/certificates";
+import { decrypt } from "../../runtime/router/encryption";
+import { share } from "../routes/router";
 import { certificateIn, servedCertificate } from "./chains";
 import type { Master } from "./master";
 import { order } from "./order";
@@ -15,7 +17,6 @@ import {
   type Tries,
   waitMin,
 } from "./rules";
-import { type Certificate, parseCertificates } from "./store";
 
 const LOOK_SEC = 5;
 

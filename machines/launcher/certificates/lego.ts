@@ -1,6 +1,6 @@
 /** The command lines and account files of lego 4 and 5: https://go-acme.github.io/lego/ */
-import { parseJson } from "../model/definition";
-import type { Finished } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Finished } from "../../runtime/system/ports";
 import type { Master } from "./master";
 import { type Variables, waitVariables } from "./propagation";
 

@@ -4,10 +4,10 @@
  */
 import { dirname } from "path";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
-import { pathsOf } from "../model/paths";
-import { askMesos } from "../system/mesos-http";
+import { pathsOf } from "../../runtime/model/paths";
+import { askMesos } from "../../runtime/system/mesos-http";
+import type { Host } from "../../runtime/system/ports";
 import { nodeHost } from "../system/node-host";
-import type { Host } from "../system/ports";
 import { savedCertificates } from "./chains";
 import { changeRecord } from "./cloudflare";
 import { Keeper, uncertified } from "./keeper";

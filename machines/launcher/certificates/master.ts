@@ -1,10 +1,15 @@
 /** The files of a master that concern certificates. The launcher writes `names` and `leads`. */
 import { dirname } from "path";
+import {
+  type Certificate,
+  formatCertificates,
+  mergeCertificates,
+  parseCertificates,
+} from "../../runtime/router/certificates";
+import { deriveKeys, type Keys, type KeySettings } from "../../runtime/router/keys";
+import type { Host } from "../../runtime/system/ports";
 import { readShared } from "../routes/router";
-import type { Host } from "../system/ports";
-import { deriveKeys, type Keys, type KeySettings } from "./keys";
 import { formatTries, isFresh, parseTries, type Tries } from "./rules";
-import { type Certificate, formatCertificates, mergeCertificates, parseCertificates } from "./store";
 
 const LOCK_SEC = 60;
 

@@ -1,5 +1,5 @@
 /** Orders one certificate. */
-import type { Finished } from "../system/ports";
+import type { Finished } from "../../runtime/system/ports";
 import { Lego } from "./lego";
 import type { Master } from "./master";
 import { propagationSec, withoutInterval } from "./propagation";

@@ -2,7 +2,7 @@
  * When a certificate is ordered. Let's Encrypt allows 5 failures an hour for a name and 5 certificates a week, and pauses a name that fails
  * more than once a day for weeks: https://letsencrypt.org/docs/rate-limits/. All times are in seconds since 1970.
  */
-import type { Certificate } from "./store";
+import type { Certificate } from "../../runtime/router/certificates";
 
 /** Minutes between the first tries, and between all later ones. */
 const FIRST_WAITS_MIN = [1, 5, 15, 30, 60, 60, 120, 240, 480, 720];

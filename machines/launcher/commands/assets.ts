@@ -1,7 +1,7 @@
 /** Serves files at `/assets` of the Mesos master on this host, which agents can reach in every setup. It asks for no password there. */
 import { dirname } from "path";
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { holding } from "./command";
 
 export const MASTER_PORT = 5050;

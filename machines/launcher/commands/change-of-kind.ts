@@ -3,11 +3,11 @@
  *
  * Only files are removed here, because another master may have started the new one already. The leading launcher ends the old tasks.
  */
+import type { Host } from "../../runtime/system/ports";
 import { jobFile } from "../jobs/job-files";
 import { readService } from "../model/declared";
 import { scaleFile } from "../model/scale";
 import { installRoutes } from "../routes/service-routes";
-import type { Host } from "../system/ports";
 import { updateFile } from "../updates/records";
 import { type Context, Failure } from "./command";
 import { dropJob, removeJobFiles } from "./jobs/remove-job";

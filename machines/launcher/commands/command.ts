@@ -1,7 +1,7 @@
-import { isName } from "../model/ids";
-import { serviceLock } from "../model/paths";
-import type { View } from "../model/view";
-import type { Host } from "../system/ports";
+import { isName } from "../../runtime/model/ids";
+import { serviceLock } from "../../runtime/model/paths";
+import type { View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 
 /** An entry point in `bin`. Scripts on the masters, and people, call these by their names. */
 export interface Command {

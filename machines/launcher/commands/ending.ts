@@ -1,7 +1,7 @@
 /** Ends tasks for commands. No task depends on a process, so it ends only when its framework is torn down. */
+import { nextLookSec } from "../../runtime/model/periods";
+import { isSettled, type Leader, type Task, type View } from "../../runtime/model/view";
 import { leads } from "../model/declared";
-import { nextLookSec } from "../model/periods";
-import { isSettled, type Leader, type Task, type View } from "../model/view";
 import { leaveRoutes } from "../routes/leaving";
 import { type Context, Failure } from "./command";
 

@@ -1,7 +1,7 @@
-import { Aws } from "../aws/aws";
-import { withValue } from "../aws/secrets";
-import { assumeRole } from "../aws/sts";
-import { parseJson, type TaskInfo, type Variable } from "../model/definition";
+import { Aws } from "../../runtime/aws/aws";
+import { withValue } from "../../runtime/aws/secrets";
+import { assumeRole } from "../../runtime/aws/sts";
+import { parseJson, type TaskInfo, type Variable } from "../../runtime/model/definition";
 import { roleOf, sessionOf, withRole } from "../roles/definition";
 import { type Command, Failure, requireName } from "./command";
 

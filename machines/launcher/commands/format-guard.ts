@@ -1,8 +1,8 @@
 /** Keeps masters and deploys of different formats apart. */
 import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../../lib/contracts/format";
-import type { Host } from "../system/ports";
-import { type Command, type Commands, Failure } from "./command";
+import type { Host } from "../../runtime/system/ports";
 import { installedRoot } from "../model/installed-root";
+import { type Command, type Commands, Failure } from "./command";
 
 /** It is also a file name, so it has no slash and fewer than 240 bytes. */
 export const FORMAT_REFUSAL =

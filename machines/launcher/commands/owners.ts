@@ -5,9 +5,9 @@
  * a task without claims. Change claims only with the lock of the service.
  */
 import type { Kind, Owner } from "../../../lib/contracts/requests/deploys";
-import { parseJson } from "../model/definition";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import type { Removed } from "../model/removals";
-import type { Host } from "../system/ports";
 
 export type { Kind, Owner };
 

@@ -1,4 +1,4 @@
-import type { Host } from "../system/ports";
+import type { Host } from "../../runtime/system/ports";
 import { type Command, type Context, Failure, type LauncherClient } from "./command";
 
 /** Runs a command, and returns its exit code. */

@@ -1,10 +1,10 @@
 /** The content that a deploy uploads for a service or a job. */
 import { createHash } from "crypto";
 import type { Installation, Owner, Secrets, Upload } from "../../../lib/contracts/requests/deploys";
+import { parseJson, type TaskInfo, type Variable } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
-import { parseJson, type TaskInfo, type Variable } from "../model/definition";
 import { storeArchive } from "../model/task-files";
-import type { Host } from "../system/ports";
 import { changing, Failure, requireName } from "./command";
 
 interface Sender {

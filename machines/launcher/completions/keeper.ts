@@ -1,3 +1,5 @@
+import { hostOf, type MasterState } from "../../runtime/model/mesos-json";
+import { groupBy } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
 import {
   type Completion,
@@ -7,8 +9,6 @@ import {
   writeCompletion,
 } from "../model/completion";
 import type { Installed, Service } from "../model/declared";
-import { hostOf, type MasterState } from "../model/mesos-json";
-import { groupBy } from "../model/view";
 import { completes, latestOf, runsElsewhere, type Shared } from "./rules";
 import { fetchShared, parseShared, sharedFile, sharedText } from "./shared-file";
 

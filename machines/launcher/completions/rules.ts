@@ -6,9 +6,9 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp `CommandExecutor::reaped`
  */
+import type { Task } from "../../runtime/model/view";
 import { type Completion, isFinal } from "../model/completion";
 import type { Installed, Service, Wanted } from "../model/declared";
-import type { Task } from "../model/view";
 
 /** A completion as a master shares it, with the definition that it wants. */
 export interface Shared extends Pick<Wanted, "id" | "replica" | "hash" | "declaredAt"> {

@@ -1,9 +1,9 @@
 /** The file that Mesos serves to the other masters and to agents: a line of JSON with the completions, and then their metrics. */
+import { parseJson } from "../../runtime/model/definition";
+import { hostOf } from "../../runtime/model/mesos-json";
+import type { Paths } from "../../runtime/model/paths";
+import type { Host } from "../../runtime/system/ports";
 import type { Service } from "../model/declared";
-import { parseJson } from "../model/definition";
-import { hostOf } from "../model/mesos-json";
-import type { Paths } from "../model/paths";
-import type { Host } from "../system/ports";
 import type { Shared } from "./rules";
 
 /** Its name at `/assets`. */

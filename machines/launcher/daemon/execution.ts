@@ -1,6 +1,6 @@
+import type { View } from "../../runtime/model/view";
+import type { Host, RunningProcess } from "../../runtime/system/ports";
 import { forMesos } from "../services/container-start";
-import type { View } from "../model/view";
-import type { Host, RunningProcess } from "../system/ports";
 import { DISCONNECTED, type Status, SUBMITTED, SUBSCRIBED } from "./execute-output";
 import { startExecute, UPDATE_END_SEC } from "./mesos-execute";
 import type { LaunchRequest, LaunchResult, Update } from "./part";

@@ -1,6 +1,6 @@
 /** Decides which frameworks a launcher takes over, and which it tears down because their task has ended. */
-import type { Periods } from "../model/periods";
-import type { Framework } from "../model/view";
+import type { Periods } from "../../runtime/model/periods";
+import type { Framework } from "../../runtime/model/view";
 
 /** Facts about a framework that the view lacks. Times are in seconds before the view was requested. */
 export interface FrameworkStatus {

@@ -1,8 +1,8 @@
-import { subscribeCall } from "../model/framework-info";
-import { parseTaskId } from "../model/ids";
-import { isLive, type StatusV1 } from "../model/mesos-json";
-import { isSettled, type Leader } from "../model/view";
-import type { Host, Subscription } from "../system/ports";
+import { subscribeCall } from "../../runtime/model/framework-info";
+import { parseTaskId } from "../../runtime/model/ids";
+import { isLive, type StatusV1 } from "../../runtime/model/mesos-json";
+import { isSettled, type Leader } from "../../runtime/model/view";
+import type { Host, Subscription } from "../../runtime/system/ports";
 import { failoverAction } from "./failover-rules";
 import type { Update } from "./part";
 import type { Watcher } from "./watcher";

@@ -1,6 +1,6 @@
-import { isLive } from "../model/mesos-json";
-import { offersLock } from "../model/paths";
-import type { Host } from "../system/ports";
+import { isLive } from "../../runtime/model/mesos-json";
+import { offersLock } from "../../runtime/model/paths";
+import type { Host } from "../../runtime/system/ports";
 import { Execution } from "./execution";
 import type { Frameworks } from "./frameworks";
 import type { Launcher, LaunchRequest, LaunchResult, RunResult, Update } from "./part";

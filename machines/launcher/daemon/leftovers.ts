@@ -1,5 +1,5 @@
-import { isSettled } from "../model/view";
-import type { Host, RunningProcess } from "../system/ports";
+import { isSettled } from "../../runtime/model/view";
+import type { Host, RunningProcess } from "../../runtime/system/ports";
 import { startsFolder } from "./execution";
 import type { Watcher } from "./watcher";
 

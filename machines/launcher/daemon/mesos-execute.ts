@@ -1,7 +1,7 @@
 import { dirname } from "path";
 import { EXECUTE_ADDRESS } from "../../../lib/contracts/ports";
-import { isLive } from "../model/mesos-json";
-import type { Host, RunningProcess } from "../system/ports";
+import { isLive } from "../../runtime/model/mesos-json";
+import type { Host, RunningProcess } from "../../runtime/system/ports";
 import { continuesUpdate, isNoise, parseUpdate, type Status, UPDATE } from "./execute-output";
 
 /** The lines of an update come at once, and nothing marks their end. */

@@ -1,11 +1,11 @@
 /** The interface between the launcher's process and its parts: services, jobs, routes and events. */
+import type { TaskId } from "../../runtime/model/ids";
+import type { MasterState } from "../../runtime/model/mesos-json";
+import type { Leader, Task, View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import type { ClusterEvent } from "../events/event";
 import type { Service } from "../model/declared";
-import type { TaskId } from "../model/ids";
-import type { MasterState } from "../model/mesos-json";
-import type { Leader, Task, View } from "../model/view";
 import type { VolumeClaims } from "./volume-claims";
-import type { Host } from "../system/ports";
 
 /** A status update of a task that this launcher has started or holds. The same update may come more than once. */
 export interface Update extends TaskId {

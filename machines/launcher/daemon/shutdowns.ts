@@ -1,8 +1,8 @@
+import { type AgentState, isLive } from "../../runtime/model/mesos-json";
+import { nextLookSec } from "../../runtime/model/periods";
+import { groupBy, type Task, type View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { pausedFile } from "../commands/services/service-files";
-import { type AgentState, isLive } from "../model/mesos-json";
-import { nextLookSec } from "../model/periods";
-import { groupBy, type Task, type View } from "../model/view";
-import type { Host } from "../system/ports";
 
 /** The longest pause between two questions to an agent, in seconds. */
 const ASK_SEC = 0.5;

@@ -1,3 +1,5 @@
+import { onlyService } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { addressesPart } from "../addresses/publisher";
 import type { LauncherClient } from "../commands/command";
 import { ownContext } from "../commands/run-command";
@@ -8,7 +10,6 @@ import { eventsPart } from "../events/recorder";
 import { Feed } from "../feed/feed";
 import { laggardsPart } from "../feed/laggards";
 import { JobRunner } from "../jobs/job-runner";
-import { onlyService } from "../model/view";
 import { namesPart } from "../names/publisher";
 import { pinsPart } from "../pins/pinner";
 import { protectionPart } from "../protection/publisher";
@@ -18,7 +19,6 @@ import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
 import { VolumeRoom } from "../services/volume-room";
-import type { Host } from "../system/ports";
 import { UpdateWatch } from "../updates/watch";
 import { LauncherProcess } from "./process";
 

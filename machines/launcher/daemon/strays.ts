@@ -1,7 +1,7 @@
 /** Decides which tasks have come back after their service or job was removed. */
-import type { Periods } from "../model/periods";
+import type { Periods } from "../../runtime/model/periods";
+import type { Task } from "../../runtime/model/view";
 import type { Removals } from "../model/removals";
-import type { Task } from "../model/view";
 
 export interface StrayFacts {
   readonly removals: Removals;

@@ -1,7 +1,7 @@
-import type { TaskId } from "../model/ids";
-import type { View } from "../model/view";
+import type { TaskId } from "../../runtime/model/ids";
+import type { View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { isRival, type VolumeUse } from "../model/volume-use";
-import type { Host } from "../system/ports";
 
 /** A start of a task with volumes that the view does not show yet. */
 interface Claim {

@@ -1,6 +1,6 @@
-import type { MasterState } from "../model/mesos-json";
-import { type View, viewOf } from "../model/view";
-import type { Host } from "../system/ports";
+import type { MasterState } from "../../runtime/model/mesos-json";
+import { type View, viewOf } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { ImageChecks } from "../updates/image-checks";
 import { Shutdowns } from "./shutdowns";
 

@@ -1,7 +1,7 @@
+import type { AgentJson } from "../../runtime/model/mesos-json";
 import { reuse } from "../commands/agents/reuse-agent";
 import type { Context } from "../commands/command";
 import type { Launcher, Part } from "../daemon/part";
-import type { AgentJson } from "../model/mesos-json";
 import { askToDrain } from "./drain";
 
 /** An agent that gets no tasks. Times are by `Clock.elapsed`. */

@@ -1,5 +1,5 @@
-import type { MasterState } from "../model/mesos-json";
-import type { Host } from "../system/ports";
+import type { MasterState } from "../../runtime/model/mesos-json";
+import type { Host } from "../../runtime/system/ports";
 
 /** The registered agents, and those that have not registered with a new leader yet. */
 export function knownAgents(state: MasterState): { readonly id: string; readonly hostname: string }[] {

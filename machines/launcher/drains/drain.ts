@@ -1,8 +1,8 @@
 /** Drains an agent: Mesos ends its tasks and forgets it. */
+import { type AgentState, isLive, type MasterState } from "../../runtime/model/mesos-json";
+import { viewOf } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { Failure } from "../commands/command";
-import { type AgentState, isLive, type MasterState } from "../model/mesos-json";
-import { viewOf } from "../model/view";
-import type { Host } from "../system/ports";
 import { knownAgents } from "./agents";
 
 const PAUSE_SEC = 0.5;

@@ -1,7 +1,7 @@
-import { labelIn } from "../model/definition";
-import { parseTaskId } from "../model/ids";
-import type { AgentJson, Amounts, MasterState, TaskJson } from "../model/mesos-json";
-import { groupBy } from "../model/view";
+import { labelIn } from "../../runtime/model/definition";
+import { parseTaskId } from "../../runtime/model/ids";
+import type { AgentJson, Amounts, MasterState, TaskJson } from "../../runtime/model/mesos-json";
+import { groupBy } from "../../runtime/model/view";
 
 /** Mesos rounds amounts to three decimals. */
 const ROUNDING = 0.0001;

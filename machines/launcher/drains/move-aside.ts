@@ -1,6 +1,6 @@
+import type { Task } from "../../runtime/model/view";
 import type { Context } from "../commands/command";
 import { endIfLeading } from "../commands/ending";
-import type { Task } from "../model/view";
 import { keepTasks } from "./move";
 import { setMoving } from "./moving-mark";
 

@@ -2,8 +2,8 @@
  * Starts successors for the tasks of an agent before the agent is removed or rebooted. A label on a task's framework marks it as moving.
  * The leading launcher then starts the replica elsewhere, and ends the old task once the new one has been healthy for a while.
  */
+import { type Task, type View, viewOf } from "../../runtime/model/view";
 import type { Context } from "../commands/command";
-import { type Task, type View, viewOf } from "../model/view";
 import { movableTasks } from "./movable";
 import { setMoving } from "./moving-mark";
 

@@ -1,6 +1,6 @@
-import { subscribeCall } from "../model/framework-info";
-import type { Leader } from "../model/view";
-import type { Host } from "../system/ports";
+import { subscribeCall } from "../../runtime/model/framework-info";
+import type { Leader } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 
 const SUBSCRIBED_SEC = 5;
 

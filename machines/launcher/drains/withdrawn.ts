@@ -1,4 +1,4 @@
-import type { Task } from "../model/view";
+import type { Task } from "../../runtime/model/view";
 
 /**
  * Selects the tasks that get no new connections before their agent reboots. A service without a route and without a replica elsewhere,

@@ -1,8 +1,8 @@
 /** Derives events from the differences between a view and the recorded state. */
+import { parseTaskId } from "../../runtime/model/ids";
+import type { StatusV1 } from "../../runtime/model/mesos-json";
+import type { Agent, Leader, Task } from "../../runtime/model/view";
 import { reasonOf } from "../model/attempts";
-import { parseTaskId } from "../model/ids";
-import type { StatusV1 } from "../model/mesos-json";
-import type { Agent, Leader, Task } from "../model/view";
 import { type ClusterEvent, plainLine, type TaskEventKind } from "./event";
 import type { Known, KnownRun } from "./known";
 

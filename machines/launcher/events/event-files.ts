@@ -2,8 +2,8 @@
  * The folder `events` has numbered files with a line of JSON for each event. The oldest is removed when a new one begins. `known.json`
  * has the state after all events before the newest file.
  */
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import type { ClusterEvent } from "./event";
 import { Known, type KnownJson } from "./known";
 

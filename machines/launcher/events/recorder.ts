@@ -1,9 +1,9 @@
+import { parseTaskId, type TaskId } from "../../runtime/model/ids";
+import { isLive } from "../../runtime/model/mesos-json";
+import { isSettled, type Task, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import { attemptsIn } from "../model/attempts";
-import { parseTaskId, type TaskId } from "../model/ids";
 import { AGENT_OUT_OF_MEMORY, isKilledByAgent, parseLimitation } from "../model/memory";
-import { isLive } from "../model/mesos-json";
-import { isSettled, type Task, type View } from "../model/view";
 import { agentEvents, changesOf, type End, endEvent, leaderEvents, rounded, taskEvent } from "./changes";
 import { type ClusterEvent, plainLine } from "./event";
 import { EventWriter } from "./event-files";

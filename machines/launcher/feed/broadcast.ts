@@ -1,9 +1,9 @@
-import type { Host } from "../system/ports";
-import type { Channel } from "./channel";
-import { type Drain, encode, type Hello, type RequestCounts } from "./messages";
+import type { Channel } from "../../runtime/feed/channel";
+import { type Drain, encode, type Hello, type RequestCounts } from "../../runtime/feed/messages";
+import { changeFrom, published, type PublishedTable } from "../../runtime/feed/published-table";
+import type { Rows, Table } from "../../runtime/feed/table";
+import type { Host } from "../../runtime/system/ports";
 import type { TopicWriter } from "./topic-writer";
-import { changeFrom, published, type PublishedTable } from "./published-table";
-import type { Rows, Table } from "./table";
 
 /** An agent that follows a topic. */
 export interface Subscriber extends Hello {

@@ -1,8 +1,8 @@
+import type { Topic, Wait } from "../../runtime/feed/messages";
+import { hostOf } from "../../runtime/model/mesos-json";
+import type { Task } from "../../runtime/model/view";
 import type { Launcher } from "../daemon/part";
-import { hostOf } from "../model/mesos-json";
-import type { Task } from "../model/view";
 import type { Broadcast } from "./broadcast";
-import type { Topic, Wait } from "./messages";
 
 /** Takes tasks that are about to end out of the feed, and knows from the agents' reports when they may end. */
 export class Departures {

@@ -1,15 +1,15 @@
 /** Serves the feed that agents follow. They prefer the leader's launcher, which is the first to learn of a change. */
+import { type Answer, encode, type Question, secretOf, type Topic } from "../../runtime/feed/messages";
+import { REPLICAS } from "../../runtime/feed/route-tables";
+import { hostOf } from "../../runtime/model/mesos-json";
+import type { Agent, View } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
 import { leads } from "../model/declared";
 import { hasFormat } from "../model/format";
-import { hostOf } from "../model/mesos-json";
-import type { Agent, View } from "../model/view";
 import { RoleIssuer } from "../roles/issuer";
 import { routersAmong } from "../routes/router";
-import { REPLICAS } from "../routes/tables";
 import { Broadcast, type Subscriber } from "./broadcast";
 import { Departures } from "./departures";
-import { type Answer, encode, type Question, secretOf, type Topic } from "./messages";
 import { type FeedHandlers, FeedServer } from "./server";
 
 /** After this many seconds, a standby has its agents try the leader again. */

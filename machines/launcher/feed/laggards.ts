@@ -1,9 +1,9 @@
 import type { Laggard } from "../../../lib/contracts/requests/reports";
+import { hostOf } from "../../runtime/model/mesos-json";
+import type { Paths } from "../../runtime/model/paths";
+import type { Host } from "../../runtime/system/ports";
 import type { Launcher, Part } from "../daemon/part";
 import { hasFormat, oldAgentsText } from "../model/format";
-import { hostOf } from "../model/mesos-json";
-import type { Paths } from "../model/paths";
-import type { Host } from "../system/ports";
 import type { Feed } from "./feed";
 
 /** For this many seconds, an agent may still be looking for a new leader, or be busy. */

@@ -1,8 +1,16 @@
 import { FEED_PORT } from "../../../lib/contracts/ports";
-import type { Connection, ConnectionListener, Host } from "../system/ports";
+import { Channel } from "../../runtime/feed/channel";
+import {
+  type Answer,
+  decode,
+  encode,
+  HEARTBEAT_SEC,
+  type Question,
+  secretOf,
+  type Topic,
+} from "../../runtime/feed/messages";
+import type { Connection, ConnectionListener, Host } from "../../runtime/system/ports";
 import type { Broadcast, Subscriber } from "./broadcast";
-import { Channel } from "./channel";
-import { type Answer, decode, encode, HEARTBEAT_SEC, type Question, secretOf, type Topic } from "./messages";
 
 /** How long a caller has to prove that it knows the secret, and how many may be trying. Unprotected tasks can reach the port. */
 const STRANGERS = { seconds: 10, most: 4096 };

@@ -1,4 +1,4 @@
-import type { Rows, Table } from "./table";
+import type { Rows, Table } from "../../runtime/feed/table";
 
 /** Where the launcher's parts put the tables of one topic. All changes of one step reach an agent together. */
 export interface TopicWriter {

@@ -1,8 +1,8 @@
+import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
 import type { Context } from "../commands/command";
 import { type Job, jobNames, readJob } from "../jobs/job-files";
 import { readServices } from "../model/declared";
-import type { Host } from "../system/ports";
 import { holdJobs } from "./files";
 import { jobHandOver } from "./jobs";
 import { serviceHandOver } from "./services";

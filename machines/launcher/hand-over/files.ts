@@ -1,7 +1,7 @@
 /** The files with which a master is replaced. */
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 type Store = Pick<Host, "files" | "paths">;
 

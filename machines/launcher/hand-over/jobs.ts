@@ -1,9 +1,9 @@
 /** Passes the records of a job on, and takes them over. */
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { Host } from "../../runtime/system/ports";
 import { formerHashes, type Job, jobFile } from "../jobs/job-files";
 import { lineOf } from "../jobs/runs";
 import { currentPinWord } from "../pins/current";
-import type { Host } from "../system/ports";
 import { readHandOver } from "./files";
 
 export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }: Job): HandOver {

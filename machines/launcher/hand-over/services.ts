@@ -1,8 +1,9 @@
 /** Passes the records of a service on, and takes them over. */
-import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
 import type { Completion, HandOver } from "../../../lib/contracts/hand-over-format";
+import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
 import type { Scale } from "../../../lib/contracts/scale-format";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
+import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
 import { pausedFile, unstartedFile } from "../commands/services/service-files";
 import type { DesiredTask } from "../commands/services/wanted";
@@ -11,7 +12,6 @@ import { servedFile, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
 import { currentPinWord } from "../pins/current";
 import { serveScales } from "../scaling/commands";
-import type { Host } from "../system/ports";
 import { readHandOver } from "./files";
 
 /** The state of a service that a deploy keeps, because it installs the same version after a master was replaced. */

@@ -7,7 +7,7 @@
  *
  * @see https://github.com/systemd/systemd/issues/5595
  */
-import type { Processes } from "../system/ports";
+import type { Processes } from "../../runtime/system/ports";
 
 const IN_UTC = { environment: { TZ: "UTC", LC_ALL: "C" } };
 const DAY_SEC = 86400;

@@ -4,8 +4,8 @@
  * A new leader has forgotten all runs that ended before, so all agents are asked once after each election: the census. Until the next
  * one, only that leader's launcher starts runs, and an agent is asked only about its own.
  */
-import type { Agent, Leader, View } from "../model/view";
-import type { Host } from "../system/ports";
+import type { Agent, Leader, View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { type Run, runsIn } from "./runs";
 
 export const NO_LEADER = "no leading master answers";

@@ -1,6 +1,6 @@
-import type { Periods } from "../model/periods";
-import type { Leader, Task } from "../model/view";
-import type { Host } from "../system/ports";
+import type { Periods } from "../../runtime/model/periods";
+import type { Leader, Task } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { askAgents, Census } from "./census";
 import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";

@@ -11,8 +11,8 @@
  * For commands, the process also writes why runs do not start: see `statusFiles`.
  */
 import type { JobSettings } from "../../../lib/contracts/task-spec";
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { parseRuns, type Run } from "./runs";
 
 /** The settings by which the launcher decides when a job runs. It has no secret. */

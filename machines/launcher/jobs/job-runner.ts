@@ -3,10 +3,10 @@
  *
  * Every master follows all runs. Only the leading one starts them, and only once the agents have reported what they run: see census.ts.
  */
-import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
+import type { Leader, View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
+import type { Launcher, Part, PollIntervals, Update } from "../daemon/part";
 import { areJobsHeld } from "../hand-over/files";
-import type { Leader, View } from "../model/view";
-import type { Host } from "../system/ports";
 import { NO_LEADER } from "./census";
 import { Follower } from "./follower";
 import { type Job, jobNames, statusFiles } from "./job-files";

@@ -1,4 +1,4 @@
-import type { Host } from "../system/ports";
+import type { Host } from "../../runtime/system/ports";
 import { type Job, jobFile, readJob, statusFiles } from "./job-files";
 import { withoutNeedlessTries } from "./plan";
 import { describeRun, lineOf, type Run, withRun } from "./runs";

@@ -1,4 +1,4 @@
-import { groupBy, type Task, type View } from "../model/view";
+import { groupBy, type Task, type View } from "../../runtime/model/view";
 
 /** The runs that a view lists. */
 export class ListedRuns {

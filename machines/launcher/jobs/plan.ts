@@ -1,7 +1,7 @@
 /** Decides which run of a job is next. All times are whole seconds since 1970. */
 import { generationAt } from "../../../lib/contracts/generation";
-import { secondsOf, type TaskId } from "../model/ids";
-import type { Periods } from "../model/periods";
+import { secondsOf, type TaskId } from "../../runtime/model/ids";
+import type { Periods } from "../../runtime/model/periods";
 import type { Job } from "./job-files";
 import { hasSucceeded, type Run, runId } from "./runs";
 

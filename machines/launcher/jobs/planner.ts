@@ -1,4 +1,4 @@
-import type { Host } from "../system/ports";
+import type { Host } from "../../runtime/system/ports";
 import { nextTime } from "./calendar";
 import type { Job } from "./job-files";
 import { type Plan, planOf, scheduleBase } from "./plan";

@@ -1,8 +1,8 @@
 /** Masters copy the last runs of each job from each other. One that is new, or was away, would otherwise repeat a run that no agent remembers. */
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { fetchShared, otherLaunchers } from "../completions/shared-file";
 import type { Launcher } from "../daemon/part";
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
 import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";
 import { hasSucceeded, isAssumed, lineOf, parseRuns, type Run } from "./runs";

@@ -1,7 +1,7 @@
 /** Explains why a job would wait forever. Other runs, and the second task of a replica during an update, free their room by themselves. */
+import type { TaskInfo } from "../../runtime/model/definition";
+import { type Agent, groupBy, type View } from "../../runtime/model/view";
 import { inUse, type Service } from "../model/declared";
-import type { TaskInfo } from "../model/definition";
-import { type Agent, groupBy, type View } from "../model/view";
 
 type Resources = TaskInfo["resources"];
 

@@ -1,10 +1,10 @@
+import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
+import { fillId, type TaskId } from "../../runtime/model/ids";
+import type { View } from "../../runtime/model/view";
 import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
 import { areJobsHeld } from "../hand-over/files";
 import { damageText, isDamaged } from "../model/damage";
-import { labelOf, parseJson, type TaskInfo } from "../model/definition";
-import { fillId, type TaskId } from "../model/ids";
 import { hasRoom } from "../model/room";
-import type { View } from "../model/view";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { pinned } from "../pins/pins";
 import { amendmentFile } from "../protection/policies";

@@ -1,7 +1,7 @@
 /** The runs of tasks that the leading master remembers, with the reasons and messages that only `GET_TASKS` has. */
-import { labelIn } from "./definition";
+import { labelIn } from "../../runtime/model/definition";
+import type { GetTasks, StatusV1 } from "../../runtime/model/mesos-json";
 import { exceededLimit, statusesOf } from "./memory";
-import type { GetTasks, StatusV1 } from "./mesos-json";
 
 export interface Attempt {
   /** The ids of the task, its framework and its agent. */

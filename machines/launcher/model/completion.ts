@@ -1,7 +1,7 @@
 /** The file `TASK.completion` beside a definition with `mayComplete`. It exists once a task of that definition has exited with 0, or has failed for good. */
 import type { Completion } from "../../../lib/contracts/hand-over-format";
-import type { Host } from "../system/ports";
-import { parseJson } from "./definition";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 export type { Completion };
 

@@ -1,7 +1,7 @@
 /** Recognises damaged files. A failing disk can leave them empty or cut short. */
 import { basename, dirname } from "path";
-import type { Host } from "../system/ports";
-import { parseJson } from "./definition";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { hasHash } from "./task-files";
 
 type Store = Pick<Host, "files" | "paths">;

@@ -13,13 +13,13 @@
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
 import type { Scale } from "../../../lib/contracts/scale-format";
-import type { Host } from "../system/ports";
+import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
+import { parseTaskId, type TaskId } from "../../runtime/model/ids";
+import type { View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import { labelOf, parseJson, type TaskInfo } from "./definition";
-import { parseTaskId, type TaskId } from "./ids";
 import { readScale } from "./scale";
-import type { View } from "./view";
 import { readVolumeUse, withShares } from "./volume-use";
 
 /** The parts of a definition that the rules need. The rest, with its secrets, stays on disk. */

@@ -2,7 +2,7 @@
 import { createHash } from "crypto";
 import { taskInfo } from "../../../lib/contracts/task-info";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
-import { LABELS, type TaskInfo } from "./definition";
+import { LABELS, type TaskInfo } from "../../runtime/model/definition";
 
 /** The first health check would mostly fail if it came at once, and the next one is seconds away. */
 const FIRST_CHECK_SEC = 2;

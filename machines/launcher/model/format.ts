@@ -1,7 +1,7 @@
 /** Which agents and definitions have the present format. Those of a Mesos that we did not set up have none. */
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
-import type { TaskInfo } from "./definition";
-import type { Agent } from "./view";
+import type { TaskInfo } from "../../runtime/model/definition";
+import type { Agent } from "../../runtime/model/view";
 
 /** Whether an agent runs our programs. One that was switched off during a migration returns without the format. */
 export const hasFormat = ({ resources }: Pick<Agent, "resources">): boolean => FORMAT_RESOURCE in resources;

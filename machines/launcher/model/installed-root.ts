@@ -1,4 +1,4 @@
-import type { Host } from "../system/ports";
+import type { Host } from "../../runtime/system/ports";
 
 /** The unit that runs nothing, and names the launcher's folder. It is in the same place whatever the cluster's `directory` is. */
 export const FOLDER_UNIT = "mesos-task@.service";

@@ -1,6 +1,6 @@
 /** Recognises a task that the kernel has ended because it, or its agent, ran out of memory. */
-import { parseJson } from "./definition";
-import type { StatusV1, TaskV1 } from "./mesos-json";
+import { parseJson } from "../../runtime/model/definition";
+import type { StatusV1, TaskV1 } from "../../runtime/model/mesos-json";
 
 export const AGENT_OUT_OF_MEMORY =
   "killed because its agent ran out of memory; reserve more with 'memoryMiB'";

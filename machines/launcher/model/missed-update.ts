@@ -1,6 +1,6 @@
 /** Recognizes the tasks of an update that this host has missed. */
+import { groupBy, isSteady, type Task } from "../../runtime/model/view";
 import type { Wanted } from "./declared";
-import { groupBy, isSteady, type Task } from "./view";
 
 /** Whether a task of a replica has a later version than the wanted one. */
 export function isLaterThan(wanted: Wanted, { hash, generation }: Task): boolean {

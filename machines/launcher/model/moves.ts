@@ -1,5 +1,5 @@
 /** Recognises a service or a job that has only moved, to another stack or with its volumes. The work that it has finished still counts. */
-import { type TaskInfo, volumeResources, imageOf } from "./definition";
+import { type TaskInfo, volumeResources, imageOf } from "../../runtime/model/definition";
 
 /** Whether two installed definitions differ at most in the agents of their volumes. */
 export function isSameWork(old: TaskInfo | undefined, next: TaskInfo | undefined): boolean {

@@ -1,5 +1,5 @@
-import type { Host } from "../system/ports";
-import { parseJson } from "./definition";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 /** The state that the launcher keeps for a definition, for its next process and for reports. A reboot clears it. */
 export interface TaskRecord {

@@ -8,9 +8,9 @@
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::__reregisterSlave`
  */
 import { generationAt } from "../../../lib/contracts/generation";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import type { Service } from "./declared";
-import { parseJson } from "./definition";
 
 const REMEMBERED = 1000;
 

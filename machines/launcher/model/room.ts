@@ -1,5 +1,5 @@
-import type { Ranges, Scalar } from "./definition";
-import type { Agent } from "./view";
+import type { Ranges, Scalar } from "../../runtime/model/definition";
+import type { Agent } from "../../runtime/model/view";
 
 /** Mesos rounds amounts to three decimals. */
 const ROUNDING = 0.0001;

@@ -3,8 +3,8 @@
  * their definitions, and get updates, but have no tasks. A deploy installs as many definitions as `autoscaling` may need.
  */
 import type { Scale } from "../../../lib/contracts/scale-format";
-import type { Host } from "../system/ports";
-import { parseJson } from "./definition";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 type Store = Pick<Host, "files" | "paths">;
 

@@ -4,8 +4,8 @@
  * A deploy installs the amendments first, and the old versions outlast that: they run until their update, and return if it fails. So
  * `NAME.sharers` keeps the sharers that a deploy has taken away. Each counts only while it lists this service too.
  */
-import type { Host } from "../system/ports";
-import { parseJson, type Sharers } from "./definition";
+import { parseJson, type Sharers } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 type Store = Pick<Host, "files" | "paths">;
 type Entries = [volume: string, others: readonly string[]][];

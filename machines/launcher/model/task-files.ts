@@ -5,8 +5,8 @@
 import { createHash, randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
 import { shortHash } from "../../../lib/contracts/short-hash";
-import type { Host } from "../system/ports";
-import { FILE_PREFIX, type TaskInfo, type Variable } from "./definition";
+import { FILE_PREFIX, type TaskInfo, type Variable } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 type Store = Pick<Host, "files" | "paths">;
 

@@ -1,9 +1,14 @@
 /** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
 import type { ListedMount } from "../../../lib/contracts/requests/status";
 import { concurrentResources } from "../../../lib/contracts/task-spec";
-import type { Host } from "../system/ports";
-import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo, volumeResources, sharedResource } from "./definition";
-import type { Amounts } from "./mesos-json";
+import {
+  IMAGE_VOLUMES_PATH,
+  type Mount,
+  sharedResource,
+  type TaskInfo,
+  volumeResources,
+} from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { readScale } from "./scale";
 import { sharersOf } from "./sharers";
 
@@ -68,11 +73,6 @@ export function withShares(resources: TaskInfo["resources"], use: VolumeUse): Ta
       ? { name: sharedResource(resource.name), type: "SCALAR", scalar: { value: SHARE } }
       : resource,
   );
-}
-
-/** The volumes of which a task has all or a share, by their own resources. */
-export function heldVolumes(amounts: Amounts = {}): string[] {
-  return Object.keys(amounts).flatMap((name) => /^(?:shared-)?(volume-.*)/.exec(name)?.[1] ?? []);
 }
 
 /** Whether a task of another service, or another replica, must not run beside the task with this use. */

@@ -1,11 +1,11 @@
 /** Publishes the tables of names. Every master does, from its own view. */
+import { applicationRows, processRows, taskRows } from "../../runtime/feed/name-rows";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../runtime/feed/network-tables";
+import type { MasterState } from "../../runtime/model/mesos-json";
+import { isSettled } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
-import type { MasterState } from "../model/mesos-json";
-import { isSettled } from "../model/view";
 import { applicationsFolder } from "./name-files";
-import { applicationRows, processRows, taskRows } from "./rows";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "./tables";
 
 export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   const { clock, files, paths, periods } = launcher.host;

@@ -1,9 +1,9 @@
 import { type Pin, pinWord } from "../../../lib/contracts/pin-format";
 import type { Beginning } from "../../../lib/contracts/requests/deploys";
+import type { TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { declaredJob } from "../commands/images/versions";
 import { readDefinition, readService, type Service } from "../model/declared";
-import type { TaskInfo } from "../model/definition";
-import type { Host } from "../system/ports";
 import { digestOf, pulledDigest, tagOf } from "./pins";
 
 /** A version of a service or a job. */

@@ -1,10 +1,10 @@
 /** Decides which digest a deploy gives to a tag. All masters must decide the same, because a pulled digest is part of a service's hash. */
-import type { DeployOptions } from "../../../lib/contracts/requests/deploys";
 import { parsePin, type Pin } from "../../../lib/contracts/pin-format";
+import type { DeployOptions } from "../../../lib/contracts/requests/deploys";
+import type { TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { readPrevious } from "../commands/services/previous";
 import { readHandOver } from "../hand-over/files";
-import type { TaskInfo } from "../model/definition";
-import type { Host } from "../system/ports";
 import { currentOf, pinOf } from "./current";
 import { noteImage, readHistory } from "./history";
 import { tagOf, writePin } from "./pins";

@@ -2,14 +2,14 @@
  * Pins a tag once its image has worked: a replica is healthy, or a run of a job has succeeded. Until then, a corrected image in the
  * registry gets its chance. Every master does this from its own view, so a new leader has the pins too.
  */
+import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
+import { groupBy, isSteady, type Task } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { readPrevious } from "../commands/services/previous";
 import type { Launcher, Part } from "../daemon/part";
 import { jobFile, jobNames } from "../jobs/job-files";
 import { parseRuns } from "../jobs/runs";
 import { readDefinition, type Service } from "../model/declared";
-import { labelOf, parseJson, type TaskInfo } from "../model/definition";
-import { groupBy, isSteady, type Task } from "../model/view";
-import type { Host } from "../system/ports";
 import { historyFile } from "./history";
 import { isDigest, isFloating, pinFile, pinsFolder, pulledDigest, readPin, tagOf, writePin } from "./pins";
 import { reportedDigest, type Start } from "./reported-digest";

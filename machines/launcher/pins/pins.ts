@@ -5,9 +5,9 @@
  * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as on a plain Mesos.
  */
 import { isTag, tagKey } from "../../../lib/contracts/pin-format";
-import { imageOf, type TaskInfo } from "../model/definition";
-import type { View } from "../model/view";
-import type { Host } from "../system/ports";
+import { imageOf, type TaskInfo } from "../../runtime/model/definition";
+import type { View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 
 export type Store = Pick<Host, "files" | "paths">;
 

@@ -1,7 +1,7 @@
 import { DIGEST_FILE } from "../../../lib/contracts/image-settings";
-import { parseJson } from "../model/definition";
-import type { Task, View } from "../model/view";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Task, View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { isDigest } from "./pins";
 
 /** A task, or a run of a job. */

@@ -1,32 +1,11 @@
-import { hostOf } from "../model/mesos-json";
-import type { View } from "../model/view";
-
-/** A container that has an address. */
-export interface Member {
-  readonly container: string;
-  /** The name of its service or job; `VISITOR` for a task that has neither. */
-  readonly service: string;
-  /** The address of its agent. */
-  readonly agent: string;
-  /** On its agent's network, that of the agent. */
-  readonly address: string;
-  readonly startedAt: number;
-  /** The ports that the routers connect to. */
-  readonly routed?: readonly number[];
-  readonly hostPorts?: readonly number[];
-  /** The services that a visitor may reach, or `*`. */
-  readonly visits?: readonly string[];
-}
+import { isAddress, isOnHost, type Member } from "../../runtime/feed/network-tables";
+import { hostOf } from "../../runtime/model/mesos-json";
+import type { View } from "../../runtime/model/view";
 
 /** No service can have this name. */
 export const VISITOR = "-";
 
-export const isOnHost = ({ agent, address }: Member): boolean => address === agent;
-
 // Stryker disable StringLiteral: in place of a missing text, any other that is no name and no address has the same effect
-
-/** Texts from Mesos become part of rules and of file names. */
-export const isAddress = (text = ""): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text);
 
 /** The containers of a view. Those of lost agents are left out, as other tasks may get their addresses. */
 export function membersOf({ agents, tasks, stopping, visitors }: View): Member[] {

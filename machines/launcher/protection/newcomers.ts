@@ -1,7 +1,7 @@
+import { parseJson } from "../../runtime/model/definition";
+import type { TaskJson } from "../../runtime/model/mesos-json";
+import { type Task, type View, viewOf } from "../../runtime/model/view";
 import type { Launcher } from "../daemon/part";
-import { parseJson } from "../model/definition";
-import type { TaskJson } from "../model/mesos-json";
-import { type Task, type View, viewOf } from "../model/view";
 
 /** The tasks that have got an address since the view. The next view of a large cluster can take a second, and they wait for their rules. */
 export class Newcomers {

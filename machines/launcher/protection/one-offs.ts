@@ -1,5 +1,5 @@
-import type { View } from "../model/view";
-import type { Policies } from "./policies";
+import type { Policies } from "../../runtime/feed/network-tables";
+import type { View } from "../../runtime/model/view";
 
 /** The services that have a one-off task. It counts as a replica, so it has their links. */
 export function servicesWithOneOffs({ visitors = [] }: View): string[] {

@@ -1,17 +1,11 @@
 /** The policies of services and jobs, which are part of their amendments. So a change of one restarts no task. */
 import type { Policy, PolicyLink } from "../../../lib/contracts/policy-format";
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 export * from "../../../lib/contracts/policy-format";
 
 type Store = Pick<Host, "files" | "paths">;
-
-/** By the name of the service or job. */
-export type Policies = ReadonlyMap<string, Policy>;
-
-export const isAnyProtected = (policies: Policies): boolean =>
-  [...policies.values()].some(({ mode }) => mode !== undefined);
 
 const AMENDMENT = ".amendment";
 

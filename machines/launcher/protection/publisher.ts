@@ -1,23 +1,24 @@
 /** Publishes the containers and their policies, from which agents compute rules. */
+import {
+  AGENTS,
+  isAddress,
+  isAnyProtected,
+  type Member,
+  MEMBERS,
+  type Policies,
+  POLICIES,
+} from "../../runtime/feed/network-tables";
+import type { Rows } from "../../runtime/feed/table";
+import { hostOf, isLive } from "../../runtime/model/mesos-json";
+import { type Agent, isSettled, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
-import type { Rows } from "../feed/table";
 import { isDamaged } from "../model/damage";
-import { hostOf, isLive } from "../model/mesos-json";
-import { type Agent, isSettled, type View } from "../model/view";
-import { isAddress, type Member, membersOf } from "./members";
+import { membersOf } from "./members";
 import { Newcomers } from "./newcomers";
 import { servicesWithOneOffs, withOwnNetworks } from "./one-offs";
-import {
-  amendedNames,
-  amendmentFile,
-  isAnyProtected,
-  type Policies,
-  type Policy,
-  readPolicy,
-} from "./policies";
+import { amendedNames, amendmentFile, type Policy, readPolicy } from "./policies";
 import { RefusalLog } from "./refusal-log";
-import { AGENTS, MEMBERS, POLICIES } from "./tables";
 
 /** A reload of this name, which no service has, reads all policies at once and no definitions. */
 export const ALL_POLICIES = "*";

@@ -1,6 +1,6 @@
+import type { Policies } from "../../runtime/feed/network-tables";
 import type { Launcher } from "../daemon/part";
 import { membersOf } from "./members";
-import type { Policies } from "./policies";
 import {
   isDeclared,
   isDropped,

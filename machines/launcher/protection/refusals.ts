@@ -6,10 +6,11 @@ import {
   linkAdvice,
   outcomeOf,
 } from "../../../lib/contracts/policy-advice";
-import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
-import { isOnHost, type Member, VISITOR } from "./members";
-import type { Policies, PolicyLink } from "./policies";
+import { isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
+import { VISITOR } from "./members";
+import type { PolicyLink } from "./policies";
 
 /** A connection that a task has tried, and that nothing declares. */
 export interface Refusal {

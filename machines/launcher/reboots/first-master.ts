@@ -1,5 +1,5 @@
 import { dirname } from "path";
-import type { Host, Mesos } from "../system/ports";
+import type { Host, Mesos } from "../../runtime/system/ports";
 
 /** The machine that orders all reboots. So no election can give two machines a turn at once, and nobody reboots while it is down. */
 export interface FirstMaster extends Pick<Host, "clock" | "files" | "processes" | "log"> {

@@ -3,12 +3,12 @@
  * tasks has no launcher.
  */
 import { statSync } from "fs";
-import { pathsOf } from "../model/paths";
-import { durableFiles } from "../system/durable-files";
-import { nodeClock } from "../system/node-clock";
-import { nodeDisk } from "../system/node-disk";
-import { nodeMesos } from "../system/node-mesos";
-import { nodeProcesses } from "../system/node-processes";
+import { pathsOf } from "../../runtime/model/paths";
+import { durableFiles } from "../../runtime/system/durable-files";
+import { nodeClock } from "../../runtime/system/node-clock";
+import { nodeDisk } from "../../runtime/system/node-disk";
+import { nodeMesos } from "../../runtime/system/node-mesos";
+import { nodeProcesses } from "../../runtime/system/node-processes";
 import { hold, status, step } from "./commands";
 import { type FirstMaster, rebootPaths } from "./first-master";
 

@@ -1,8 +1,8 @@
 /** Why a machine may not reboot now. Each function gives the reason, or undefined if it has none. */
 import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
-import { LABELS } from "../model/definition";
-import { MOVING_LABEL } from "../model/framework-info";
-import type { MasterState } from "../model/mesos-json";
+import { LABELS } from "../../runtime/model/definition";
+import { MOVING_LABEL } from "../../runtime/model/framework-info";
+import type { MasterState } from "../../runtime/model/mesos-json";
 import type { FirstMaster } from "./first-master";
 import { checkCluster, listReplicas } from "./programs";
 import { ageOf, type Plan, readMasters } from "./records";

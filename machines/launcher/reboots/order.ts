@@ -1,5 +1,5 @@
 /** Carries out the rules of reboots, one step in each process. All that a later step needs is in files. */
-import type { MasterState } from "../model/mesos-json";
+import type { MasterState } from "../../runtime/model/mesos-json";
 import type { FirstMaster } from "./first-master";
 import { closedFor } from "./hours";
 import { commonObstacle, taskObstacles } from "./obstacles";

@@ -1,6 +1,6 @@
 /** The other programs that reboots need. They are a bundle of their own, so they use the launcher only by its commands. */
 import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
-import { parseJson } from "../model/definition";
+import { parseJson } from "../../runtime/model/definition";
 import { installedRoot } from "../model/installed-root";
 import type { FirstMaster } from "./first-master";
 import { isAgent } from "./records";

@@ -1,7 +1,7 @@
 /** Questions to the other machines. */
 import { MESOS_AGENT_PORT, MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
-import { parseJson } from "../model/definition";
-import type { MasterState } from "../model/mesos-json";
+import { parseJson } from "../../runtime/model/definition";
+import type { MasterState } from "../../runtime/model/mesos-json";
 import type { FirstMaster } from "./first-master";
 import { readMasters } from "./records";
 import type { Boot } from "./turn-rules";

@@ -1,5 +1,5 @@
 /** One machine has its turn at a time: it is drained, gets the order to reboot, and must come back. */
-import { endpointOf, hostOf, type MasterState } from "../model/mesos-json";
+import { endpointOf, hostOf, type MasterState } from "../../runtime/model/mesos-json";
 
 /** How long an order is published, so that a machine that was cut off does not obey it by day. */
 const ORDER_SEC = 120;

@@ -1,3 +1,5 @@
+import { parseJson } from "../../runtime/model/definition";
+import { serviceLock } from "../../runtime/model/paths";
 import { clearService } from "../commands/change-of-kind";
 import type { Context } from "../commands/command";
 import { endFrameworks } from "../commands/ending";
@@ -7,8 +9,6 @@ import { fetchShared, otherLaunchers } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
 import { jobNames, readJob } from "../jobs/job-files";
 import { readService } from "../model/declared";
-import { parseJson } from "../model/definition";
-import { serviceLock } from "../model/paths";
 import { readRemoved, type Removed, versionOf } from "../model/removals";
 import { pruneArchives } from "../model/task-files";
 import { isMissed, runsRemoved } from "./rules";

@@ -1,7 +1,7 @@
 /** Decides whether the removal on another master applies to this one. No clock takes part, so a wrong one cannot remove a later deploy. */
+import type { Task } from "../../runtime/model/view";
 import type { Claim } from "../commands/owners";
 import type { Removed } from "../model/removals";
-import type { Task } from "../model/view";
 
 /** This master's records of a service or job. */
 export interface Own {

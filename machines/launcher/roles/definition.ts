@@ -1,6 +1,6 @@
-import { imageOf, type TaskInfo, type Variable } from "../model/definition";
-import { parseTaskId } from "../model/ids";
-import { parseOneOffId } from "../model/one-off";
+import { imageOf, type TaskInfo, type Variable } from "../../runtime/model/definition";
+import { parseTaskId } from "../../runtime/model/ids";
+import { parseOneOffId } from "../../runtime/model/one-off";
 
 /** Label with the role's ARN. Mesos lists labels, so every master knows a task's role, even after its definition is replaced. */
 export const ROLE_LABEL = "cdktf-mesos:aws-role";

@@ -1,15 +1,15 @@
 /** Decides which agent gets the credentials of which role. It keeps nothing, so any master can answer. */
 import { BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
-import { Aws } from "../aws/aws";
-import { assumeRole, type RoleAnswer } from "../aws/sts";
+import { Aws } from "../../runtime/aws/aws";
+import { assumeRole, type RoleAnswer } from "../../runtime/aws/sts";
+import type { RoleRequest } from "../../runtime/feed/messages";
+import { parseJson, type TaskInfo, valueIn } from "../../runtime/model/definition";
+import { isName } from "../../runtime/model/ids";
+import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../../runtime/model/mesos-json";
+import { NO_LEADER } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import type { Launcher } from "../daemon/part";
-import type { RoleRequest } from "../feed/messages";
 import { jobFile } from "../jobs/job-files";
-import { parseJson, type TaskInfo, valueIn } from "../model/definition";
-import { isName } from "../model/ids";
-import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../model/mesos-json";
-import { NO_LEADER } from "../model/view";
-import type { Host } from "../system/ports";
 import { ROLE_LABEL, roleOf, sessionOf } from "./definition";
 
 interface Grant {

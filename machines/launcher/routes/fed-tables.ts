@@ -1,11 +1,11 @@
+import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../runtime/feed/route-tables";
+import type { Table } from "../../runtime/feed/table";
+import type { Task } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import type { TopicWriter } from "../feed/topic-writer";
-import type { Table } from "../feed/table";
-import type { Task } from "../model/view";
-import type { Host } from "../system/ports";
 import { readShared } from "./router";
 import { lineOf } from "./served";
 import { routeLines } from "./service-routes";
-import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "./tables";
 
 /** Puts routes, certificates and replicas into the feed. Other processes write the first two, whose ids show a change. */
 export class FedTables {

@@ -1,10 +1,10 @@
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
+import type { Hold } from "../../runtime/feed/route-tables";
+import type { Rows } from "../../runtime/feed/table";
+import { isLive } from "../../runtime/model/mesos-json";
+import type { Task } from "../../runtime/model/view";
 import type { Launcher, Update } from "../daemon/part";
-import type { Rows } from "../feed/table";
 import { inUse } from "../model/declared";
-import { isLive } from "../model/mesos-json";
-import type { Task } from "../model/view";
-import type { Hold } from "./tables";
 
 /**
  * Decides for which services the routers hold requests: those whose last task leaves on purpose, while its replica is still wanted.

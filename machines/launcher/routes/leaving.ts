@@ -2,12 +2,12 @@
  * Takes tasks that are about to end out of the routers, and lets their open requests finish. Routers that follow the leader confirm that.
  * The others follow a standby, which reads marks, so the task waits as long as that may take.
  */
+import { secretOf, type Wait } from "../../runtime/feed/messages";
+import { nextLookSec } from "../../runtime/model/periods";
+import { groupBy, type Task, type View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
-import { askLeader } from "../feed/call";
-import { secretOf, type Wait } from "../feed/messages";
-import { nextLookSec } from "../model/periods";
-import { groupBy, type Task, type View } from "../model/view";
-import type { Host } from "../system/ports";
+import { askLeader } from "../feed/ask-leader";
 import { changeMarks, readMarks, timesOfMarks } from "./marks";
 import { readShared } from "./router";
 

@@ -5,7 +5,7 @@
  * Commands and the launcher's process set marks at the same time, and the process cannot wait for a lock. So each mark is also the name of
  * a file in `marks`, and each writer rebuilds `public/leaving` from that folder.
  */
-import type { Host } from "../system/ports";
+import type { Host } from "../../runtime/system/ports";
 import { readShared, writeShared } from "./router";
 
 const OWN = "public/leaving";

@@ -1,5 +1,5 @@
+import { hostOf } from "../../runtime/model/mesos-json";
 import type { Launcher } from "../daemon/part";
-import { hostOf } from "../model/mesos-json";
 import { writeShared } from "./router";
 
 /** Keeps the marks of the other masters in the file `others`. Each is asked separately, because one that is switched off takes seconds. */

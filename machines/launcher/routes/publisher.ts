@@ -1,7 +1,8 @@
 /** Publishes which replicas may get requests. Every master does, from its own view, so agents never ask for the state of the cluster. */
-import type { PollIntervals, Launcher, Part, Update } from "../daemon/part";
+import { HOLDS } from "../../runtime/feed/route-tables";
+import type { Host } from "../../runtime/system/ports";
+import type { Launcher, Part, PollIntervals, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
-import type { Host } from "../system/ports";
 import { FedTables } from "./fed-tables";
 import { Holds } from "./holds";
 import { changeMarks, leavingFrameworks } from "./marks";
@@ -9,7 +10,6 @@ import { OtherMasters } from "./other-masters";
 import { ReplicaLines } from "./replica-lines";
 import { routerSecret } from "./router";
 import { shareRoutes } from "./service-routes";
-import { HOLDS } from "./tables";
 
 /** The pause after a failure. */
 const AGAIN_SEC = 2;

@@ -1,5 +1,5 @@
-import { isSettled, type View } from "../model/view";
-import type { Host } from "../system/ports";
+import { isSettled, type View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { writeShared } from "./router";
 import { servedLines } from "./served";
 

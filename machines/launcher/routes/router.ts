@@ -1,9 +1,9 @@
 /** The router on this master, which the stack with the cluster installs. Its `lib/router.sh` describes the files that masters share. */
-import { createCipheriv, createDecipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
-import { parseJson } from "../model/definition";
+import { parseJson } from "../../runtime/model/definition";
+import type { Agent } from "../../runtime/model/view";
+import { encrypt, idOf } from "../../runtime/router/encryption";
+import type { Host } from "../../runtime/system/ports";
 import { hasFormat } from "../model/format";
-import type { Agent } from "../model/view";
-import type { Host } from "../system/ports";
 
 type Reader = Pick<Host, "files" | "paths">;
 
@@ -31,36 +31,6 @@ export async function queryRoutes(host: Host, lines: string, filter: string): Pr
   // The errors of jq quote its input, which may have private keys.
   if (code !== 0) throw new Error(`the router cannot read the routes: its jq exits with ${code}`);
   return stdout.split("\n").filter((line) => line !== "");
-}
-
-/** As `router_id`: the same on all machines, and it reveals nothing. */
-export function idOf(secret: string, text: string): string {
-  return createHash("sha256").update(`${secret}${text}\n`).digest("hex").slice(0, 16);
-}
-
-/** As `openssl enc -aes-256-cbc` would. The salt comes from the text, so equal texts look the same, which their ids show anyway. */
-export function encrypt(secret: string, text: string): Buffer {
-  const salt = createHmac("sha256", secret).update(text).digest().subarray(0, 8);
-  const cipher = createCipheriv("aes-256-cbc", ...keyAndIv(secret, salt));
-  return Buffer.concat([Buffer.from("Salted__"), salt, cipher.update(`${text}\n`), cipher.final()]);
-}
-
-/** As `openssl enc -pbkdf2 -iter 1` derives them. */
-function keyAndIv(secret: string, salt: Buffer): [Buffer, Buffer] {
-  const derived = pbkdf2Sync(secret, salt, 1, 48, "sha256");
-  return [derived.subarray(0, 32), derived.subarray(32)];
-}
-
-/** The reverse of `encrypt`. Undefined if the file is incomplete, or has another secret. */
-export function decrypt(secret: string, file: Buffer): string | undefined {
-  try {
-    const decipher = createDecipheriv("aes-256-cbc", ...keyAndIv(secret, file.subarray(8, 16)));
-    return Buffer.concat([decipher.update(file.subarray(16)), decipher.final()])
-      .toString()
-      .replace(/\n$/, "");
-  } catch {
-    return undefined;
-  }
 }
 
 /** Offers a text to the other masters. */

@@ -1,4 +1,4 @@
-import { groupBy, type Task } from "../model/view";
+import { groupBy, type Task } from "../../runtime/model/view";
 
 const rankOf = (task: Task): number => task.route?.rank ?? 0;
 

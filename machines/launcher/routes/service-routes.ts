@@ -1,10 +1,11 @@
 /** The routes of services. `tasks/NAME.routes` has the line of one. It is no part of the definition, so other routes restart no task. */
 import type { Upload } from "../../../lib/contracts/requests/deploys";
+import { parseTaskId } from "../../runtime/model/ids";
+import { idOf } from "../../runtime/router/encryption";
+import type { Host } from "../../runtime/system/ports";
 import { Failure } from "../commands/command";
 import { isDamaged } from "../model/damage";
-import { parseTaskId } from "../model/ids";
-import type { Host } from "../system/ports";
-import { idOf, queryRoutes, routerSecret, writeShared } from "./router";
+import { queryRoutes, routerSecret, writeShared } from "./router";
 
 const LOCK_SEC = 900;
 

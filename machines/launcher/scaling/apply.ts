@@ -1,9 +1,9 @@
 import type { Scale } from "../../../lib/contracts/scale-format";
+import type { Host } from "../../runtime/system/ports";
 import { definitionFile, wantedFile } from "../commands/services/service-files";
 import { readDefinition, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
 import { installRoutes, routesFile } from "../routes/service-routes";
-import type { Host } from "../system/ports";
 
 /** Writes the files for another number of replicas. The caller holds the lock of the service, and then has the launcher reload it. */
 export async function applyScale(host: Host, service: Service, scale: Scale): Promise<void> {

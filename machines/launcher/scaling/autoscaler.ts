@@ -1,7 +1,7 @@
+import { groupBy, isSettled, type Task } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
 import type { Broadcast } from "../feed/broadcast";
 import { isUpdating, replicaCount, type Service } from "../model/declared";
-import { groupBy, isSettled, type Task } from "../model/view";
 import { choiceOf } from "./choices";
 import type { Scales } from "./keeper";
 import { type Load, loadOf, readCounters, type Reading } from "./load";

@@ -1,9 +1,9 @@
 /** Decides which number of replicas holds: among masters, and after a deploy. */
 import type { Choice, Scale } from "../../../lib/contracts/scale-format";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
+import { secondsOf } from "../../runtime/model/ids";
+import type { Task } from "../../runtime/model/view";
 import { replicaCount, type Service } from "../model/declared";
-import { secondsOf } from "../model/ids";
-import type { Task } from "../model/view";
 
 /** @param now in seconds since 1970 */
 export function choiceOf(service: Service, replicas: number, now: number, why: string): Choice {

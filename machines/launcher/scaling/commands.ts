@@ -1,4 +1,6 @@
 import { MOST_REPLICAS, type ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
+import { secondsOf } from "../../runtime/model/ids";
+import { isSettled } from "../../runtime/model/view";
 import { type Handler, Refusal } from "../api/handler";
 import { linkAsset } from "../commands/assets";
 import { changing, type Context, Failure, requireName } from "../commands/command";
@@ -6,8 +8,6 @@ import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands
 import { releaseRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
-import { secondsOf } from "../model/ids";
-import { isSettled } from "../model/view";
 import { readVolumeUse } from "../model/volume-use";
 import { applyScale } from "./apply";
 import { choiceOf, withChoice } from "./choices";

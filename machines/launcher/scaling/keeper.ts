@@ -1,9 +1,9 @@
 import type { Choice } from "../../../lib/contracts/scale-format";
+import { parseJson } from "../../runtime/model/definition";
+import { serviceLock } from "../../runtime/model/paths";
 import { fetchShared, otherLaunchers } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
 import { hasCompleted, inUse, readService, replicaCount, type Service } from "../model/declared";
-import { parseJson } from "../model/definition";
-import { serviceLock } from "../model/paths";
 import { applyScale } from "./apply";
 import { withChoice } from "./choices";
 

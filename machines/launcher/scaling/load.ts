@@ -1,11 +1,11 @@
 /** Reads the counters of agents and routers, and computes the load of a service from two readings. */
+import { encode } from "../../runtime/feed/messages";
+import { parseJson, type Scalar } from "../../runtime/model/definition";
+import { hostOf } from "../../runtime/model/mesos-json";
+import type { Task } from "../../runtime/model/view";
 import type { Launcher } from "../daemon/part";
 import type { Broadcast } from "../feed/broadcast";
-import { encode } from "../feed/messages";
 import type { Service } from "../model/declared";
-import { parseJson, type Scalar } from "../model/definition";
-import { hostOf } from "../model/mesos-json";
-import type { Task } from "../model/view";
 import { routersAmong } from "../routes/router";
 import type { Sample } from "./rule";
 

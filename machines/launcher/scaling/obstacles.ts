@@ -1,9 +1,9 @@
 /** Finds out whether services can have the numbers of replicas that a user asks for. */
+import type { Ranges, Scalar } from "../../runtime/model/definition";
+import type { Agent, View } from "../../runtime/model/view";
 import { damageText } from "../model/damage";
 import { isUpdating, replicaCount, type Service } from "../model/declared";
-import { type Ranges, type Scalar } from "../model/definition";
 import { hasRoom } from "../model/room";
-import type { Agent, View } from "../model/view";
 import { type VolumeUse, withShares } from "../model/volume-use";
 
 export interface Request {

@@ -1,18 +1,18 @@
 import type { DataGuard } from "../../../lib/contracts/fill-request";
+import type { TaskInfo } from "../../runtime/model/definition";
+import { fillId } from "../../runtime/model/ids";
+import type { Leader } from "../../runtime/model/view";
 import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/part";
 import { type Installed, needsOf, readDefinition } from "../model/declared";
-import type { TaskInfo } from "../model/definition";
-import { fillId } from "../model/ids";
 import { hasRoom } from "../model/room";
-import type { Leader } from "../model/view";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { pinned } from "../pins/pins";
 import { dataGuardOf } from "../updates/data-guard";
-import { withStoredSecrets } from "./preparation";
-import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
 import { withRetries } from "./check-retries";
 import { withOwnImageVolumes } from "./image-volumes";
+import { withStoredSecrets } from "./preparation";
+import type { Recorder } from "./recorder";
 import { fillDefinition, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
 import { notEnded, type Obstacle, volumesObstacle } from "./volumes";
 

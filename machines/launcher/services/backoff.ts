@@ -1,7 +1,7 @@
 /** Updates the record of a task with each try, and computes the delay of the next one. */
+import type { Periods } from "../../runtime/model/periods";
 import type { Update } from "../daemon/part";
 import { exceededLimit, parseLimitation } from "../model/memory";
-import type { Periods } from "../model/periods";
 import type { TaskRecord } from "../model/record";
 
 const KEPT_LINES = 40;

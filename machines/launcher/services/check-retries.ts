@@ -2,8 +2,8 @@
  * Mesos checks at one fixed interval, and calls a task unhealthy after one failed check. The script `count-failures` notices at once when
  * a new task is ready, and waits for `retries` failures, as Docker does.
  */
-import type { TaskInfo } from "../model/definition";
-import type { Host } from "../system/ports";
+import type { TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 
 /** A folder that only the task's executor sees; see `machines/agent/start/supervision.ts`. */
 const TASK_STATE = "/run/cdktf-mesos-task";

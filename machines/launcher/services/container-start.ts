@@ -1,9 +1,9 @@
 /** The last changes to a definition, just before `mesos-execute` gets it. */
 import { withStartVariable } from "../../../lib/contracts/start-variable";
-import { parseJson, type TaskInfo } from "../model/definition";
+import { parseJson, type TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { withFiles } from "../model/task-files";
 import { readPolicy } from "../protection/policies";
-import type { Host } from "../system/ports";
 
 /**
  * A definition as Mesos gets it: with the content of its files, and with the container's spec in a variable.

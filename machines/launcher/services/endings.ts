@@ -1,7 +1,7 @@
+import type { Task } from "../../runtime/model/view";
 import type { Launcher } from "../daemon/part";
 import type { Departures } from "../feed/departures";
 import { leads as isLeader } from "../model/declared";
-import type { Task } from "../model/view";
 import { longerWait, returnToRoutes, secondsUntilLeft } from "../routes/leaving";
 import type { Ending } from "./restart-and-update-rules";
 

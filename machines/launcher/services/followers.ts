@@ -1,8 +1,8 @@
 /** Some services prepare another one, but only when they start. This restarts these followers each time that other service has started. */
+import type { Periods } from "../../runtime/model/periods";
+import type { Task } from "../../runtime/model/view";
 import type { Installed } from "../model/declared";
-import type { Periods } from "../model/periods";
 import type { Restarts } from "../model/record";
-import type { Task } from "../model/view";
 
 export interface RestartFacts {
   readonly tasks: readonly Task[];

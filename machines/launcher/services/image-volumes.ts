@@ -1,6 +1,6 @@
 import { imageVolumesFolder } from "../../../lib/contracts/definition-format";
-import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../model/definition";
-import type { TaskId } from "../model/ids";
+import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../runtime/model/definition";
+import type { TaskId } from "../../runtime/model/ids";
 
 /** Docker gives each container its own volumes for the image's `VOLUME`. So each replica after the first gets a folder `FOLDER@NUMBER`. */
 export function withOwnImageVolumes(definition: TaskInfo, { number }: Pick<TaskId, "number">): TaskInfo {

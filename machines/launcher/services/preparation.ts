@@ -1,6 +1,6 @@
-import { hasStoredSecrets, type TaskInfo } from "../model/definition";
+import { hasStoredSecrets, type TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { roleOf } from "../roles/definition";
-import type { Host } from "../system/ports";
 
 type Fetched = { readonly definition: string } | { readonly problem: string };
 

@@ -1,4 +1,6 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
+import type { Periods } from "../../runtime/model/periods";
+import { groupBy, isSteady, type Leader, type Task } from "../../runtime/model/view";
 import { damageText } from "../model/damage";
 import {
   hasCompleted,
@@ -9,8 +11,6 @@ import {
   type Wanted,
 } from "../model/declared";
 import { isLaterThan, laterTask } from "../model/missed-update";
-import type { Periods } from "../model/periods";
-import { groupBy, isSteady, type Leader, type Task } from "../model/view";
 import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
 
 export interface ReconcileContext {

@@ -1,7 +1,7 @@
+import { serviceLock } from "../../runtime/model/paths";
 import type { Launcher } from "../daemon/part";
 import { completionFile } from "../model/completion";
 import { readService, type Service } from "../model/declared";
-import { serviceLock } from "../model/paths";
 import type { Plan } from "./restart-and-update-rules";
 
 /** Removes the definitions and the previous version that a plan no longer needs. While a deploy changes the service, it does nothing. */

@@ -1,7 +1,7 @@
 /** Only one agent can run a task with volumes. These rules decide which other tasks must leave it the room there. */
+import type { Agent } from "../../runtime/model/view";
 import type { Installed } from "../model/declared";
 import { hasRoom } from "../model/room";
-import type { Agent } from "../model/view";
 
 /** The resources that a replica needs. */
 export type Demand = Pick<Installed, "replica" | "resources">;

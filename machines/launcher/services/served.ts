@@ -1,7 +1,7 @@
 /** A Compose service without ports or a restart policy may be a server or a one-time step. Each master tells them apart by its tasks. */
+import type { Task } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { hasCompleted, servedFile, type Service } from "../model/declared";
-import type { Task } from "../model/view";
-import type { Host } from "../system/ports";
 
 /**
  * Marks a service whose task has run for a while, and removes the mark once it has completed. Returns whether the mark has changed.

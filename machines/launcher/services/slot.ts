@@ -1,11 +1,11 @@
+import { nextLookSec } from "../../runtime/model/periods";
 import type { Launcher } from "../daemon/part";
 import type { Installed } from "../model/declared";
-import { nextLookSec } from "../model/periods";
 import { withoutFailures } from "../model/record";
 import { Attempt, fits, type Outcome } from "./attempt";
-import type { Decision } from "./restart-and-update-rules";
-import { Recorder } from "./recorder";
 import { restOf } from "./backoff";
+import { Recorder } from "./recorder";
+import type { Decision } from "./restart-and-update-rules";
 
 const NO_ROOM = "no sufficient offer: no agent has room for it";
 

@@ -2,8 +2,8 @@
  * The order in which an update changes the replicas of a service. Every launcher computes the same order, so an update continues when its
  * deploy is interrupted or another master leads.
  */
+import { groupBy, isSteady, type Task } from "../../runtime/model/view";
 import { hasCompleted, type Service } from "../model/declared";
-import { groupBy, isSteady, type Task } from "../model/view";
 
 /**
  * - `done`: its wanted version has been healthy for a while or has completed, and no other is left

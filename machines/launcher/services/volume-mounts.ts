@@ -1,4 +1,5 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
+import type { VolumeMount } from "../../../lib/contracts/container-spec";
 import {
   CHANGED_DATA,
   type DataGuard,
@@ -7,10 +8,15 @@ import {
   type FillRequest,
   problemOf,
 } from "../../../lib/contracts/fill-request";
-import type { VolumeMount } from "../../../lib/contracts/container-spec";
-import { imageOf, type Mount, needsWrapper, type TaskInfo, volumeResources } from "../model/definition";
+import {
+  imageOf,
+  type Mount,
+  needsWrapper,
+  type TaskInfo,
+  volumeResources,
+} from "../../runtime/model/definition";
+import { fillId, type TaskId } from "../../runtime/model/ids";
 import { needsFormat } from "../model/format";
-import { fillId, type TaskId } from "../model/ids";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
 import { changedDataText } from "../updates/data-guard";
 

@@ -1,11 +1,11 @@
 import type { Amendment } from "../../../lib/contracts/amendment-format";
+import { parseJson, volumeResources } from "../../runtime/model/definition";
+import type { Agent, Task } from "../../runtime/model/view";
 import type { Context } from "../commands/command";
 import { amendmentText } from "../commands/services/amendments";
 import type { Launcher } from "../daemon/part";
 import { moveAside } from "../drains/move-aside";
 import { hasCompleted, type Installed, inUse, needsOf } from "../model/declared";
-import { parseJson, volumeResources } from "../model/definition";
-import type { Agent, Task } from "../model/view";
 import { readPolicy } from "../protection/policies";
 import { type Demand, keeping, keptFrom, nextToMove } from "./room-rules";
 

@@ -4,12 +4,12 @@
  * A master frees a volume as soon as it has lost or ended the task, whose processes may still write for a long time (MESOS-6608). The
  * agent lists the task's executor until the last of them has ended, so it is asked before each start.
  */
-import { parseTaskId, type TaskId } from "../model/ids";
-import type { AgentState } from "../model/mesos-json";
-import { parseOneOffId } from "../model/one-off";
-import type { View } from "../model/view";
-import { heldVolumes, isRival, type VolumeUse } from "../model/volume-use";
-import type { Host } from "../system/ports";
+import { parseTaskId, type TaskId } from "../../runtime/model/ids";
+import type { AgentState } from "../../runtime/model/mesos-json";
+import { parseOneOffId } from "../../runtime/model/one-off";
+import { heldVolumes, type View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
+import { isRival, type VolumeUse } from "../model/volume-use";
 
 /** The reason why a task cannot have its volumes. */
 export interface Obstacle {

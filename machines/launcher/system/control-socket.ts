@@ -1,11 +1,11 @@
 /** The socket by which commands reach the launcher's process: a line of JSON each way. Only root can connect. */
 import { chmodSync } from "fs";
 import { connect, createServer } from "net";
+import { parseJson } from "../../runtime/model/definition";
+import { onlyService, type View, viewOf } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import type { LauncherClient } from "../commands/command";
-import { parseJson } from "../model/definition";
 import { readRecord, recordFile, withoutFailures } from "../model/record";
-import { onlyService, type View, viewOf } from "../model/view";
-import type { Host } from "./ports";
 
 type Call =
   | { readonly kind: "view"; readonly maxAgeSec: number; readonly service?: string }

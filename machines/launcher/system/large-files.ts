@@ -4,9 +4,9 @@ import * as fs from "fs";
 import { dirname } from "path";
 import { pipeline, type Readable, Writable } from "stream";
 import { createGunzip } from "zlib";
-import { sendToMesos } from "./mesos-http";
-import { nodeDisk } from "./node-disk";
-import type { Host } from "./ports";
+import { sendToMesos } from "../../runtime/system/mesos-http";
+import { nodeDisk } from "../../runtime/system/node-disk";
+import type { Host } from "../../runtime/system/ports";
 
 const DOWNLOAD_MS = 3600_000;
 const SILENT_MS = 60_000;

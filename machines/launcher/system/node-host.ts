@@ -1,13 +1,13 @@
-import type { Paths } from "../model/paths";
-import { parsePeriods } from "../model/periods";
-import { durableFiles } from "./durable-files";
-import { nodeClock } from "./node-clock";
-import { nodeDisk } from "./node-disk";
-import { nodeMesos } from "./node-mesos";
-import { nodeNetwork } from "./node-network";
-import { nodeProcesses } from "./node-processes";
-import { nodeWeb } from "./node-web";
-import type { Host } from "./ports";
+import type { Paths } from "../../runtime/model/paths";
+import { parsePeriods } from "../../runtime/model/periods";
+import { durableFiles } from "../../runtime/system/durable-files";
+import { nodeClock } from "../../runtime/system/node-clock";
+import { nodeDisk } from "../../runtime/system/node-disk";
+import { nodeMesos } from "../../runtime/system/node-mesos";
+import { nodeNetwork } from "../../runtime/system/node-network";
+import { nodeProcesses } from "../../runtime/system/node-processes";
+import { nodeWeb } from "../../runtime/system/node-web";
+import type { Host } from "../../runtime/system/ports";
 
 /** The real machine. `ignore` is called for each mistake in `etc/periods`. */
 export async function nodeHost(

@@ -2,7 +2,7 @@
 import { chmodSync, unlinkSync } from "fs";
 import { createServer, type Server } from "net";
 import type { Readable } from "stream";
-import type { Session, SessionPeer } from "./ports";
+import type { Session, SessionPeer } from "../../runtime/system/ports";
 
 /** Passes each line on, and settles when the input has ended and all requests are answered. */
 export async function feedSession(input: Readable, session: Session): Promise<void> {

@@ -1,11 +1,11 @@
 /** Updates the services of an application as a whole. Each master does the same with its own files. */
-import type { ApplicationDeploy, Fate } from "../../../lib/contracts/requests/deploys";
 import { PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
+import type { ApplicationDeploy, Fate } from "../../../lib/contracts/requests/deploys";
+import type { Host } from "../../runtime/system/ports";
 import { changing, type Context, Failure, holding } from "../commands/command";
 import { outgoingServices } from "../commands/services/outgoing";
 import { isJob, unstartedFile } from "../commands/services/service-files";
 import { hasCompleted, readService, type Service } from "../model/declared";
-import type { Host } from "../system/ports";
 import {
   type ApplicationUpdate,
   readApplication,

@@ -1,16 +1,16 @@
 import type { UpdateWait } from "../../../lib/contracts/requests/deploys";
 import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
+import type { View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import { changing, Failure } from "../commands/command";
 import { outgoingServices } from "../commands/services/outgoing";
 import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
 import type { Service, Wanted } from "../model/declared";
 import { readRecord } from "../model/record";
 import { hasRoom } from "../model/room";
-import type { View } from "../model/view";
-import type { Host } from "../system/ports";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions } from "./service";
-import { hasRunFor, imageCheckText, unhealthyWriter, SLOW_SEC, slowStarter } from "./slow-start";
+import { hasRunFor, imageCheckText, SLOW_SEC, slowStarter, unhealthyWriter } from "./slow-start";
 
 /** A view may show the room as taken before it shows the task that has taken it. */
 const CRAMPED_SEC = 3;

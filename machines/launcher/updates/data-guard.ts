@@ -1,8 +1,8 @@
 /** Keeps a rollback from starting old code on data that a new image has changed. Only the agent sees the data, before each start. */
 import type { DataGuard } from "../../../lib/contracts/fill-request";
+import { imageOf, labelOf, type TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import type { Service } from "../model/declared";
-import { imageOf, labelOf, type TaskInfo } from "../model/definition";
-import type { Host } from "../system/ports";
 import { readUpdate } from "./records";
 
 /**

@@ -4,15 +4,15 @@
  * Mesos needs a check before it pulls the image, so the agent runs this one itself: see `watch-health`. Outside an update, the result
  * counts for nothing, because many images have a check that never passes with another command or port.
  */
+import { IMAGE_HEALTH_FILE, parseJson, type TaskInfo } from "../../runtime/model/definition";
+import { nextLookSec } from "../../runtime/model/periods";
+import type { Task, View } from "../../runtime/model/view";
+import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
 import { oneLine } from "../jobs/runs";
 import { attemptsIn } from "../model/attempts";
 import { readDefinition, type Service } from "../model/declared";
-import { IMAGE_HEALTH_FILE, parseJson, type TaskInfo } from "../model/definition";
-import { nextLookSec } from "../model/periods";
-import type { Task, View } from "../model/view";
 import type { Start } from "../pins/reported-digest";
-import type { Host } from "../system/ports";
 import { currentUpdate, writesToVolume } from "./service";
 
 /** The longest pause between two questions to an agent, in seconds. */

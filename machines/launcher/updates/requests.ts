@@ -4,6 +4,7 @@ import type {
   DeployRequests,
   PendingService,
 } from "../../../lib/contracts/requests/deploys";
+import type { Host } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";
 import { changing, requireName } from "../commands/command";
 import { leadsNow } from "../commands/reports/is-leading";
@@ -12,7 +13,6 @@ import { nextGeneration } from "../commands/services/next-generation";
 import { awaitedRoutesFile, pausedFile } from "../commands/services/service-files";
 import { readService } from "../model/declared";
 import { newestPin } from "../pins/current";
-import type { Host } from "../system/ports";
 import { beginDeploy, deferWait, endDeploy, requireNotUndone } from "./application";
 import { followFailure, judgeFailure } from "./failure";
 import { markAwaited, readApplication, readUpdate } from "./records";

@@ -1,5 +1,7 @@
 /** Whether a service may return to its previous version, and that return on this master. The caller holds the lock of the service. */
 import type { Version } from "../../../lib/contracts/requests/deploys";
+import { labelOf } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";
 import { noteOutcome } from "../commands/images/failed-versions";
 import { readPrevious } from "../commands/services/previous";
@@ -8,9 +10,7 @@ import { switchTo } from "../commands/services/switch-to";
 import { isChangedAfter } from "../commands/services/wanted";
 import { isDamaged } from "../model/damage";
 import type { Service } from "../model/declared";
-import { labelOf } from "../model/definition";
 import { readArchive, storeArchive } from "../model/task-files";
-import type { Host } from "../system/ports";
 import { writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions, writesToVolume } from "./service";
 

@@ -1,15 +1,15 @@
 /** Records, undoes and repeats the update of one service on this master. The caller holds the lock of the service. */
 import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
+import { labelOf, type TaskInfo } from "../../runtime/model/definition";
+import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";
 import { noteOutcome } from "../commands/images/failed-versions";
 import { amended, amendmentText, parseAmendment } from "../commands/services/amendments";
 import { keepPrevious, readPrevious } from "../commands/services/previous";
-import { switchTo } from "../commands/services/switch-to";
 import { previousFile } from "../commands/services/service-files";
+import { switchTo } from "../commands/services/switch-to";
 import { isDamaged } from "../model/damage";
 import { readDefinition, readService, type Service } from "../model/declared";
-import { labelOf, type TaskInfo } from "../model/definition";
-import type { Host } from "../system/ports";
 import { readApplication, readUpdate, type ServiceUpdate, updateFile, writeUpdate } from "./records";
 
 /** Terraform goes on with other services after one has failed. These must not get the version that the rest have just left. */

@@ -1,6 +1,6 @@
 /** A check that the user did not write must end no task: one that does not listen yet may be migrating its data. */
+import type { Task } from "../../runtime/model/view";
 import type { Wanted } from "../model/declared";
-import type { Task } from "../model/view";
 
 /** Seconds after which a start counts as slow. A version that only crashes seldom runs for so long. */
 export const SLOW_SEC = 10;

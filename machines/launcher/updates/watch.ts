@@ -1,16 +1,16 @@
+import { labelOf } from "../../runtime/model/definition";
+import { groupBy, isSettled, isSteady, type Task } from "../../runtime/model/view";
 import { changing, type Context } from "../commands/command";
 import { isHopeless } from "../commands/reports/crash-loop";
 import { previousFile } from "../commands/services/service-files";
 import type { Launcher, Part } from "../daemon/part";
 import { inUse, readDefinition, readService, type Service } from "../model/declared";
-import { labelOf } from "../model/definition";
 import { readRecord } from "../model/record";
-import { groupBy, isSettled, isSteady, type Task } from "../model/view";
 import { judgeFailure } from "./failure";
 import { isAwaited, readUpdate, type ServiceUpdate, updateFile, writeUpdate } from "./records";
 import { DOES_NOT_START } from "./rollback";
 import { currentUpdate, undoUpdate, writesToVolume } from "./service";
-import { unhealthyWriter, slowStarter } from "./slow-start";
+import { slowStarter, unhealthyWriter } from "./slow-start";
 
 const FOLLOWED = "the leading master has rolled it back";
 

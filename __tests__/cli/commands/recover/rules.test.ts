@@ -1,17 +1,4 @@
 import { TerraformStack } from "cdktf";
-import {
-  HostCluster,
-  type HostClusterProps,
-  MesosCluster,
-  MesosJob,
-  MesosTask,
-  TaskSecret,
-  VolumeBackup,
-} from "../../../../lib";
-import { clusterOf } from "../../../../client/cluster/deployed-cluster";
-import type { HostAnswer } from "../../../../client/cluster/machines/host-kinds";
-import { volumeNamed } from "../../../../client/cluster/volumes/deployed-volumes";
-import { volumeRemarks } from "../../../../client/cluster/volumes/volume-states";
 import { chooseHostCluster } from "../../../../cli/commands/recover/declared";
 import { type Content, farewell, lossesOf, requireUsable } from "../../../../cli/commands/recover/losses";
 import { checkVolumeNames, repeatedFlags } from "../../../../cli/commands/recover/options";
@@ -24,10 +11,22 @@ import {
 import { sourceOf } from "../../../../cli/commands/recover/sources";
 import { lossAdvice } from "../../../../cli/deploy/failure/lost-hosts";
 import { dependenciesOf, withNeeds } from "../../../../cli/deploy/part/dependencies";
-import { allResourcesOf, type Template } from "../../../../client/stacks/template";
+import { clusterOf } from "../../../../client/cluster/deployed-cluster";
+import type { HostAnswer } from "../../../../client/cluster/machines/host-kinds";
+import { volumeNamed } from "../../../../client/cluster/volumes/deployed-volumes";
+import { volumeRemarks } from "../../../../client/cluster/volumes/volume-states";
+import { allResourcesOf, allStepsOf, type Template } from "../../../../client/stacks/template";
 import type { StateResource } from "../../../../client/terraform/plan";
+import {
+  HostCluster,
+  type HostClusterProps,
+  MesosCluster,
+  MesosJob,
+  MesosTask,
+  TaskSecret,
+  VolumeBackup,
+} from "../../../../lib";
 import { testApp } from "../../../support/stacks";
-import { allStepsOf } from "../../../../client/stacks/template";
 
 const [A, B, C] = ["192.0.2.1", "192.0.2.11", "192.0.2.12"];
 

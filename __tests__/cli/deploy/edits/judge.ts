@@ -1,5 +1,5 @@
 /** Compares what the plans of a deploy have said with what has happened. It has no rules about what a deploy does. */
-import { imageOf } from "../../../../machines/launcher/model/definition";
+import { imageOf } from "../../../../machines/runtime/model/definition";
 import { startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_VOLUMES_PATH } from "../../../../lib/contracts/definition-format";
 import type { Summary } from "../../../../cli/deploy/summary";

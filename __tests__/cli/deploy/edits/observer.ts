@@ -1,7 +1,7 @@
 /** Watches what really happens on a simulated cluster. It knows nothing of programs and plans. */
 import { jobFile, jobNames } from "../../../../machines/launcher/jobs/job-files";
 import { readDefinition, readServices } from "../../../../machines/launcher/model/declared";
-import { imageOf, parseJson, type TaskInfo } from "../../../../machines/launcher/model/definition";
+import { imageOf, parseJson, type TaskInfo } from "../../../../machines/runtime/model/definition";
 import { readPolicy } from "../../../../machines/launcher/protection/policies";
 import { PATHS } from "../../../launcher/simulation/host-process";
 import type { LauncherMachine } from "../../../launcher/simulation/launcher-machine";

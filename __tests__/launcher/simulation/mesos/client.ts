@@ -4,8 +4,8 @@ import type {
   GetTasks,
   MasterState,
   SchedulerEvent,
-} from "../../../../machines/launcher/model/mesos-json";
-import type { Mesos, Subscription, SubscriptionListener } from "../../../../machines/launcher/system/ports";
+} from "../../../../machines/runtime/model/mesos-json";
+import type { Mesos, Subscription, SubscriptionListener } from "../../../../machines/runtime/system/ports";
 import type { Message } from "../../../../simulation/mesos/cluster-event";
 import type { ClusterState, Leader, Task } from "../../../../simulation/mesos/cluster-state";
 import { agentTasksJson } from "../../../../simulation/mesos/http/agent-api";

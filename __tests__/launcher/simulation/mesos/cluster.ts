@@ -1,4 +1,4 @@
-import { hostOf } from "../../../../machines/launcher/model/mesos-json";
+import { hostOf } from "../../../../machines/runtime/model/mesos-json";
 import type * as model from "../../../../simulation/mesos/cluster-state";
 import { Machine } from "../world/machine";
 import type { World } from "../world/world";

@@ -1,4 +1,4 @@
-import type { Files, ProcessListener } from "../../../../machines/launcher/system/ports";
+import type { Files, ProcessListener } from "../../../../machines/runtime/system/ports";
 import type { ClusterEvent, Message } from "../../../../simulation/mesos/cluster-event";
 import { readCommandLine, type Terminal } from "../../../../simulation/mesos/execute/command-line";
 import { type ExecuteChannel, ExecuteSession } from "../../../../simulation/mesos/execute/session";

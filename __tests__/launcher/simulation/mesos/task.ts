@@ -1,13 +1,13 @@
-import { labelOf, type TaskInfo } from "../../../../machines/launcher/model/definition";
-import { parseTaskId, type TaskId } from "../../../../machines/launcher/model/ids";
-import type { Amounts } from "../../../../machines/launcher/model/mesos-json";
-import { heldVolumes } from "../../../../machines/launcher/model/volume-use";
-import type * as model from "../../../../simulation/mesos/cluster-state";
+import { labelOf, type TaskInfo } from "../../../../machines/runtime/model/definition";
+import { parseTaskId, type TaskId } from "../../../../machines/runtime/model/ids";
+import type { Amounts } from "../../../../machines/runtime/model/mesos-json";
+import { heldVolumes } from "../../../../machines/runtime/model/view";
 import { amountsJson } from "../../../../simulation/mesos/http/resources-json";
 import { MESSAGES } from "../../../../simulation/mesos/messages";
 import { imageNameOf } from "../../../../simulation/mesos/task-info";
 import type { Process } from "../world/machine";
 import type { Agent } from "./agent";
+import type * as model from "../../../../simulation/mesos/cluster-state";
 
 /** One launch of a task, and what has really become of it. Masters and agents each have their own idea of that. */
 export class Task {

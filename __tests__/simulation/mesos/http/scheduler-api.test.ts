@@ -1,6 +1,6 @@
-import { MOVING_LABEL, subscribeCall } from "../../../../machines/launcher/model/framework-info";
-import type { MasterState, SchedulerEvent, StatusV1 } from "../../../../machines/launcher/model/mesos-json";
-import { recordReader } from "../../../../machines/launcher/system/node-mesos";
+import { MOVING_LABEL, subscribeCall } from "../../../../machines/runtime/model/framework-info";
+import type { MasterState, SchedulerEvent, StatusV1 } from "../../../../machines/runtime/model/mesos-json";
+import { recordReader } from "../../../../machines/runtime/system/node-mesos";
 import { answerAsMaster } from "../../../../simulation/mesos/http/master-api";
 import { RECORD_IO, SCHEDULER_PATH, streamId } from "../../../../simulation/mesos/http/scheduler-api";
 import { healthUpdate, memoryExceeded, type StatusUpdate } from "../../../../simulation/mesos/status-update";

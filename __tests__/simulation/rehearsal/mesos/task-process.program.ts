@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { TaskInfo } from "../../../../lib/contracts/definition-format";
-import { parseTaskId, type TaskId } from "../../../../machines/launcher/model/ids";
+import { parseTaskId, type TaskId } from "../../../../machines/runtime/model/ids";
 import { fillDefinition } from "../../../../machines/launcher/services/volume-mounts";
 import { START_VARIABLE } from "../../../../lib/contracts/container-spec";
 import { TestHost } from "../../../launcher/support/test-host";

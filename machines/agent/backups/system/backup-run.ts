@@ -1,15 +1,15 @@
 /** One run of a scheduled backup. It stores the same archive as the command `backup`, and deletes the oldest that its job has made. */
 import { openSync } from "fs";
-import { startIn } from "../../../../lib/contracts/container-spec";
-import { parseJson } from "../../../launcher/model/definition";
 import { isCutOff, SEALED, type StoredBackup, tagsOfNext } from "../../../../lib/contracts/backup-format";
 import { repositoryFolder } from "../../../../lib/contracts/backup-job";
+import { startIn } from "../../../../lib/contracts/container-spec";
+import { parseJson } from "../../../runtime/model/definition";
+import { expired } from "../retention";
 import { sendHeartbeat } from "./heartbeat";
 import { type Job, requireCopies, ROOT, RUN, useRole } from "./job";
 import { noteFailedStream, refuseAnotherStream } from "./long-pause";
 import { type Ended, run, sleep } from "./programs";
 import { Locked, outputOf, Restic } from "./restic";
-import { expired } from "../retention";
 import { copyOf, type VolumeCopy } from "./volume-copy";
 
 /** How long another restic may keep this one from deleting old backups, in seconds. */

@@ -1,5 +1,5 @@
 /** Finds out for a deploy whether a job can store backups. It pauses no task, and runs outside of Mesos. */
-import { parseJson, type TaskInfo } from "../../../launcher/model/definition";
+import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import { jobOf, requireCopies, useRole } from "./job";
 import { forgetFailedStream } from "./long-pause";
 import { Restic } from "./restic";

@@ -1,6 +1,6 @@
 /** Runs restic with the job's variables, which name the repository and its password. */
 import { hostname } from "os";
-import { parseJson } from "../../../launcher/model/definition";
+import { parseJson } from "../../../runtime/model/definition";
 import { type Job, RUN } from "./job";
 import { type Ended, run, sleep, start, type Started } from "./programs";
 

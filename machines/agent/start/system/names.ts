@@ -1,8 +1,8 @@
 /** Gives a container its host name and its `/etc/hosts`. */
 import * as fs from "fs";
 import { hostname } from "os";
-import { parseTaskId } from "../../../launcher/model/ids";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
+import { parseTaskId } from "../../../runtime/model/ids";
 import { NAMES_FOLDER } from "../../names/paths";
 import { renamed, replicaNames, withExtraHosts, withOwnAddress } from "../hosts";
 import { mount, outputOf, run } from "./programs";

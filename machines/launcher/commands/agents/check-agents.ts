@@ -1,6 +1,6 @@
+import { isSettled, type View } from "../../../runtime/model/view";
 import type { Handler } from "../../api/handler";
 import { hasFormat, oldAgentsText } from "../../model/format";
-import { isSettled, type View } from "../../model/view";
 import { type Context, Failure } from "../command";
 
 export const checkAgents: Handler<"check-agents"> = {

@@ -1,6 +1,6 @@
 import { agentsAt } from "../../drains/agents";
 import { keepTasks } from "../../drains/move";
-import { askLeader } from "../../feed/call";
+import { askLeader } from "../../feed/ask-leader";
 import { returnToRoutes } from "../../routes/leaving";
 import { type Context, Failure } from "../command";
 

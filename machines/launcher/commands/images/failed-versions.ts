@@ -5,10 +5,10 @@
  * `etc/failed-versions` has a line `SERVICE IMAGE` for each, the newest first. A line goes when the service gets that version again,
  * or has served with it after all.
  */
-import { readDefinition, readService, type Service } from "../../model/declared";
-import { imageOf, type TaskInfo } from "../../model/definition";
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
-import type { Host } from "../../system/ports";
+import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
+import { readDefinition, readService, type Service } from "../../model/declared";
 import { holding } from "../command";
 import { readPrevious } from "../services/previous";
 

@@ -7,9 +7,9 @@
  * Only those who know a tag can read an image, so no file there may have a name that can be guessed.
  */
 import { randomBytes } from "crypto";
-import { parseJson } from "../../model/definition";
+import { parseJson } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import type { LargeFiles } from "../../system/large-files";
-import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 import { sha256 } from "../upload";
 

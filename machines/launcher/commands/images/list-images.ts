@@ -1,9 +1,9 @@
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
 import type { KnownImages } from "../../../../lib/contracts/requests/reports";
+import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { readDefinition, readServices } from "../../model/declared";
-import { imageOf, type TaskInfo } from "../../model/definition";
-import type { Host } from "../../system/ports";
 import { hasFailed } from "./failed-versions";
 import { imagesFolder } from "./image-store";
 import { declaredJob, laterThanEarlier, readVersions, repositoryOf } from "./versions";

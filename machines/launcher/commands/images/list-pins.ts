@@ -1,8 +1,8 @@
 import type { ListedPin } from "../../../../lib/contracts/pin-format";
+import { groupBy, type Task, type View } from "../../../runtime/model/view";
 import type { Handler } from "../../api/handler";
 import { jobNames } from "../../jobs/job-files";
 import { readServices, type Service } from "../../model/declared";
-import { groupBy, type Task, type View } from "../../model/view";
 import { currentOf, pinOf } from "../../pins/current";
 import { readHistory } from "../../pins/history";
 import { reportedDigest } from "../../pins/reported-digest";

@@ -1,7 +1,7 @@
-import { readService, readServices } from "../../model/declared";
-import { imageOf } from "../../model/definition";
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
-import type { Host } from "../../system/ports";
+import { imageOf } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
+import { readService, readServices } from "../../model/declared";
 import { changeFailures, wantedImage } from "./failed-versions";
 import { declaredJob, repositoryOf } from "./versions";
 

@@ -1,14 +1,14 @@
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { labelOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import { type Handler, Refusal } from "../../api/handler";
 import { readDefinition, readService } from "../../model/declared";
-import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { currentOf } from "../../pins/current";
 import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
 import { changing, type Context, Failure, requireName } from "../command";
-import { switchTo } from "../services/switch-to";
 import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
+import { switchTo } from "../services/switch-to";
 import { isChangedAfter } from "../services/wanted";
 
 export const setImage: Handler<"set-image"> = {

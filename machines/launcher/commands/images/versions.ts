@@ -6,9 +6,9 @@
  */
 import { generationAt } from "../../../../lib/contracts/generation";
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { imageOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import type { JobRecord } from "../../jobs/job-files";
-import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
-import type { Host } from "../../system/ports";
 import { holding } from "../command";
 import { hasFailed, isUnproven } from "./failed-versions";
 

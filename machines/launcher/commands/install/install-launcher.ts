@@ -1,6 +1,6 @@
 import { FORMAT, FORMAT_FILE } from "../../../../lib/contracts/format";
-import { sessionsSocket } from "../../model/paths";
-import type { Host } from "../../system/ports";
+import { sessionsSocket } from "../../../runtime/model/paths";
+import type { Host } from "../../../runtime/system/ports";
 import { type Command, type Commands, type Context, Failure } from "../command";
 import { barOtherInstallers, requireFormat } from "../format-guard";
 import { runInstalled, systemctl } from "./programs";

@@ -1,4 +1,4 @@
-import type { Host } from "../../system/ports";
+import type { Host } from "../../../runtime/system/ports";
 import { type Context, Failure } from "../command";
 
 /** Runs systemctl, and returns its output. */

@@ -1,8 +1,8 @@
 import { FORMAT_OPTION } from "../../../../lib/contracts/format";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { readServices } from "../../model/declared";
 import { uninstallRoutes } from "../../routes/service-routes";
-import type { Host } from "../../system/ports";
 import { unlinkAssets } from "../assets";
 import type { Context } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";

@@ -1,8 +1,8 @@
 import { generationAt } from "../../../../lib/contracts/generation";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { formerHashes, type Job, jobFile, statusFiles } from "../../jobs/job-files";
 import { Planner } from "../../jobs/planner";
-import type { Host } from "../../system/ports";
 import { changing } from "../command";
 import { requireJob } from "./planned";
 

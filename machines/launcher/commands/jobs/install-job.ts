@@ -1,5 +1,8 @@
 import type { JobOptions, Upload } from "../../../../lib/contracts/requests/deploys";
 import type { JobSettings } from "../../../../lib/contracts/task-spec";
+import { parseJson, type TaskInfo, volumeResources } from "../../../runtime/model/definition";
+import { secondsOf } from "../../../runtime/model/ids";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { handOverFile } from "../../hand-over/files";
 import { takeOverJob } from "../../hand-over/jobs";
@@ -7,23 +10,20 @@ import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import {
   formerHashes,
   type Job,
-  type JobRecord,
   jobFile,
+  type JobRecord,
   readJob,
   statusFiles,
   writeFormerHashes,
 } from "../../jobs/job-files";
 import { askForJobs } from "../../jobs/shared-runs";
 import { isDamaged } from "../../model/damage";
-import { parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { derive, hashOf } from "../../model/derivation";
-import { secondsOf } from "../../model/ids";
 import { followsVolume, isSameWork } from "../../model/moves";
 import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
-import type { Host } from "../../system/ports";
 import { giveUpService } from "../change-of-kind";
 import { type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";

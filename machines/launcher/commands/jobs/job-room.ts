@@ -1,9 +1,9 @@
 import { BACKUP_RESOURCE } from "../../../../lib/contracts/backup-job";
 import type { Shortage } from "../../../../lib/contracts/requests/waits";
+import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import { jobFile, jobNames } from "../../jobs/job-files";
 import { mayRun, occupiedAgents, shortageOf } from "../../jobs/shortage";
 import { readServices } from "../../model/declared";
-import { parseJson, type TaskInfo } from "../../model/definition";
 import { hasRoom } from "../../model/room";
 import type { Context } from "../command";
 

@@ -1,15 +1,15 @@
 import type { JobRun, JobState } from "../../../../lib/contracts/requests/status";
+import { parseJson } from "../../../runtime/model/definition";
+import { groupBy } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { type Job, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import type { Plan } from "../../jobs/plan";
 import { Planner } from "../../jobs/planner";
 import { type Run, succeededAt } from "../../jobs/runs";
-import { parseJson } from "../../model/definition";
-import { groupBy } from "../../model/view";
 import { listedMounts } from "../../model/volume-use";
 import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
-import type { Host } from "../../system/ports";
 import { leftBy } from "../owners";
 import { hindranceOf } from "./planned";
 

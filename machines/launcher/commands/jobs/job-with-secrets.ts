@@ -1,6 +1,6 @@
+import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import type { Handler } from "../../api/handler";
 import { jobFile } from "../../jobs/job-files";
-import { parseJson, type TaskInfo } from "../../model/definition";
 import { Failure } from "../command";
 import { requireJob } from "./planned";
 

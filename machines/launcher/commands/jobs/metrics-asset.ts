@@ -1,6 +1,6 @@
+import type { Host } from "../../../runtime/system/ports";
 import { jobNames, statusFiles } from "../../jobs/job-files";
 import { METRICS_ASSET } from "../../jobs/metrics";
-import type { Host } from "../../system/ports";
 import { linkAsset, unlinkAsset } from "../assets";
 import { holding } from "../command";
 

@@ -1,8 +1,8 @@
 /** Reads jobs for commands. They need only the files, so they also work while the launcher's process does not run. */
+import type { Host } from "../../../runtime/system/ports";
 import { type Job, readJob, statusFiles } from "../../jobs/job-files";
 import { dueNow, type Plan } from "../../jobs/plan";
 import type { Run } from "../../jobs/runs";
-import type { Host } from "../../system/ports";
 import { Failure, requireName } from "../command";
 
 export function requireJob(host: Host, name: string | undefined): Job {

@@ -10,7 +10,7 @@ import {
   type Scalar,
   type TaskInfo,
   volumeResources,
-} from "../../model/definition";
+} from "../../../runtime/model/definition";
 import { isOfVolume } from "../../model/volume-use";
 
 /** It reserves the least that Mesos offers, so that it fits into a full cluster, and leaves a crashing service its room. */

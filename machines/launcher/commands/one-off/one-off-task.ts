@@ -1,11 +1,11 @@
 import { randomBytes } from "crypto";
-import { forMesos } from "../../services/container-start";
 import type { OneOffRequest } from "../../../../lib/contracts/one-off-format";
-import type { TaskInfo } from "../../model/definition";
-import { oneOffId } from "../../model/one-off";
-import { NO_LEADER } from "../../model/view";
+import type { TaskInfo } from "../../../runtime/model/definition";
+import { oneOffId } from "../../../runtime/model/one-off";
+import { NO_LEADER } from "../../../runtime/model/view";
 import { isOfVolume, readVolumeUse } from "../../model/volume-use";
 import { pinned } from "../../pins/pins";
+import { forMesos } from "../../services/container-start";
 import { withStoredSecrets } from "../../services/preparation";
 import { fillDefinition, forAgent, withMounts } from "../../services/volume-mounts";
 import { volumesObstacle } from "../../services/volumes";

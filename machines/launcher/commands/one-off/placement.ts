@@ -1,8 +1,8 @@
 /** Decides on which agents a one-off task may run. `mesos-execute` chooses one only by its resources. */
-import { type Scalar, sharedResource, type TaskInfo } from "../../model/definition";
+import { type Scalar, sharedResource, type TaskInfo } from "../../../runtime/model/definition";
+import type { Agent } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
 import { hasRoom } from "../../model/room";
-import type { Agent } from "../../model/view";
 import { Failure } from "../command";
 import { LITTLE, scalar } from "./definition";
 

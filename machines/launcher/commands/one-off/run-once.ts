@@ -1,6 +1,6 @@
 import type { RunEnding, RunEvent, RunOnce } from "../../../../lib/contracts/requests/run-once";
+import { offersLock } from "../../../runtime/model/paths";
 import type { Handler } from "../../api/handler";
-import { offersLock } from "../../model/paths";
 import type { Context } from "../command";
 import { oneOffTask } from "./one-off-task";
 import { SingleRun } from "./single-run";

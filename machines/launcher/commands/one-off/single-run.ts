@@ -1,12 +1,13 @@
 import type { RunEnding, RunEvent } from "../../../../lib/contracts/requests/run-once";
+import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import { ownLines } from "../../../runtime/model/executor-lines";
+import { hostOf } from "../../../runtime/model/mesos-json";
+import { NO_LEADER } from "../../../runtime/model/view";
+import type { RunningProcess } from "../../../runtime/system/ports";
 import { type Status, SUBMITTED, SUBSCRIBED } from "../../daemon/execute-output";
 import { startExecute } from "../../daemon/mesos-execute";
-import { parseJson, type TaskInfo } from "../../model/definition";
-import { hostOf } from "../../model/mesos-json";
-import { NO_LEADER } from "../../model/view";
-import type { RunningProcess } from "../../system/ports";
 import { type Context, Failure } from "../command";
-import { ownLines, SandboxFile, STREAMS, type Stream } from "../reports/sandbox";
+import { SandboxFile, type Stream, STREAMS } from "../reports/sandbox";
 
 const POLL_SEC = 0.25;
 /** How long a busy agent may take to hand over the last output. */

@@ -1,9 +1,9 @@
 import { generationAt } from "../../../../lib/contracts/generation";
+import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import { parseTaskId, type TaskId } from "../../../runtime/model/ids";
+import type { Host } from "../../../runtime/system/ports";
 import { jobFile } from "../../jobs/job-files";
 import { hasCompleted, readDefinition, readService, type Wanted } from "../../model/declared";
-import { parseJson, type TaskInfo } from "../../model/definition";
-import { parseTaskId, type TaskId } from "../../model/ids";
-import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 import { isJob, unstartedFile } from "../services/service-files";
 

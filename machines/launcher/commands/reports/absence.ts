@@ -1,15 +1,15 @@
 /** Explains why a replica is not running. */
 import { FORMAT_RESOURCE } from "../../../../lib/contracts/format";
 import type { ReplicaStatus } from "../../../../lib/contracts/requests/status";
+import type { Ranges, Scalar } from "../../../runtime/model/definition";
+import { fillId } from "../../../runtime/model/ids";
+import type { Agent } from "../../../runtime/model/view";
 import { type Attempt, reasonOf } from "../../model/attempts";
 import type { Installed } from "../../model/declared";
-import type { Ranges, Scalar } from "../../model/definition";
 import { hasFormat } from "../../model/format";
-import { fillId } from "../../model/ids";
 import { AGENT_OUT_OF_MEMORY } from "../../model/memory";
 import type { TaskRecord } from "../../model/record";
 import { hasRoom } from "../../model/room";
-import type { Agent } from "../../model/view";
 
 export type Absence = Pick<ReplicaStatus, "last_state" | "lacks_room"> & { readonly why: string };
 

@@ -1,8 +1,8 @@
 /** The lines of a report that are about agents: what is free on them, and which are too old or too full for a task. */
-import { type TaskInfo, volumeResources } from "../../model/definition";
+import { type TaskInfo, volumeResources } from "../../../runtime/model/definition";
+import type { View } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
 import { hasRoom } from "../../model/room";
-import type { View } from "../../model/view";
 
 export function freeLines({ agents }: View): string[] {
   return agents

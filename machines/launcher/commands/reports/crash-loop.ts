@@ -1,9 +1,9 @@
 /** Decides when an update is given up before its time limit, because its new version keeps failing. */
+import { labelOf } from "../../../runtime/model/definition";
+import type { Task } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import type { Wanted } from "../../model/declared";
-import { labelOf } from "../../model/definition";
 import type { TaskRecord } from "../../model/record";
-import type { Task } from "../../model/view";
-import type { Host } from "../../system/ports";
 import { readPrevious } from "../services/previous";
 
 /** Failed starts in a row. With the pauses between them, they take about 70 seconds. */

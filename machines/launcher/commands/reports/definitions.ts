@@ -1,10 +1,10 @@
 /** The parts of installed definitions that commands need. */
 import type { BackupCommand } from "../../../../lib/contracts/requests/reports";
+import { labelOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { jobFile, jobNames } from "../../jobs/job-files";
 import { hasCompleted, inUse, readDefinition, readService, readServices } from "../../model/declared";
-import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
-import type { Host } from "../../system/ports";
 import { Failure, requireName } from "../command";
 
 export const dependents: Handler<"dependents"> = {

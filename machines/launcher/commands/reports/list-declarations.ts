@@ -1,13 +1,13 @@
-import { generationAt } from "../../../../lib/contracts/generation";
 import type { Declaration, Routes } from "../../../../lib/contracts/declaration-format";
+import { generationAt } from "../../../../lib/contracts/generation";
+import { imageOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import { readFixedAddress } from "../../addresses/address-files";
 import type { Handler } from "../../api/handler";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import { readDefinition, readServices, type Service } from "../../model/declared";
-import { imageOf, parseJson, type TaskInfo } from "../../model/definition";
 import { readPolicy } from "../../protection/policies";
 import { routesFile } from "../../routes/service-routes";
-import type { Host } from "../../system/ports";
 import { readUpdate } from "../../updates/records";
 import { readClaims } from "../owners";
 

@@ -1,7 +1,8 @@
 import { type LogLines, logText } from "../../../../lib/contracts/requests/logs";
-import { parseTaskId } from "../../model/ids";
+import { ownLines } from "../../../runtime/model/executor-lines";
+import { parseTaskId } from "../../../runtime/model/ids";
 import type { Context } from "../command";
-import { keyOf, ownLines, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
+import { keyOf, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
 
 /** One output of a run, and how far it has been printed. */
 interface Followed {

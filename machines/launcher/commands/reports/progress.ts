@@ -1,8 +1,8 @@
 /** Decides when a service counts as started. */
 import type { ReplicaState } from "../../../../lib/contracts/requests/waits";
+import type { Periods } from "../../../runtime/model/periods";
+import { groupBy, isSettled, type Task, type View } from "../../../runtime/model/view";
 import type { Wanted } from "../../model/declared";
-import type { Periods } from "../../model/periods";
-import { groupBy, isSettled, type Task, type View } from "../../model/view";
 
 /** The state of a replica, with the words that follow its name. */
 export interface Standing {

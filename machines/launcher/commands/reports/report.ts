@@ -1,14 +1,14 @@
 /** Reports why a replica of a service does not start. */
 import type { ReplicaReport } from "../../../../lib/contracts/requests/waits";
 import { NO_SUCH_IMAGE } from "../../../../lib/contracts/script-lines";
+import { fillId, parseTaskId } from "../../../runtime/model/ids";
+import type { View } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import { plainLine } from "../../events/event";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
-import { fillId, parseTaskId } from "../../model/ids";
 import { readRecord, type TaskRecord } from "../../model/record";
-import type { View } from "../../model/view";
 import { droppedOf } from "../../protection/refusals";
-import type { Host } from "../../system/ports";
 import { freeLines, hintsOnRoom } from "./agent-hints";
 import { SandboxFile, type Stream, STREAMS } from "./sandbox";
 

@@ -1,4 +1,8 @@
 import type { ReplicaStatus, TaskStatus } from "../../../../lib/contracts/requests/status";
+import { imageOf } from "../../../runtime/model/definition";
+import type { MasterState } from "../../../runtime/model/mesos-json";
+import { groupBy, NO_LEADER, type View, viewOf } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import { type Handler, Refusal } from "../../api/handler";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
@@ -11,15 +15,11 @@ import {
   readServices,
   type Service,
 } from "../../model/declared";
-import { imageOf } from "../../model/definition";
-import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
-import { groupBy, NO_LEADER, type View, viewOf } from "../../model/view";
 import { listedMounts } from "../../model/volume-use";
 import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
 import { restOf } from "../../services/backoff";
-import type { Host } from "../../system/ports";
 import type { Command } from "../command";
 import { leftBy } from "../owners";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";

@@ -1,9 +1,9 @@
+import { parseTaskId } from "../../../runtime/model/ids";
+import type { GetTasks } from "../../../runtime/model/mesos-json";
+import { groupBy } from "../../../runtime/model/view";
 import { type Handler, Refusal, requireCount } from "../../api/handler";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import { readService, type Service } from "../../model/declared";
-import { parseTaskId } from "../../model/ids";
-import type { GetTasks } from "../../model/mesos-json";
-import { groupBy } from "../../model/view";
 import { type Context, requireName } from "../command";
 import { TaskOutput } from "./output";
 import { keyOf, type Run } from "./sandbox";

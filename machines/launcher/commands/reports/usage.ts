@@ -1,8 +1,8 @@
 import type { TaskUsage } from "../../../../lib/contracts/requests/status";
+import { parseJson } from "../../../runtime/model/definition";
+import { hostOf, type TaskJson } from "../../../runtime/model/mesos-json";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
-import { parseJson } from "../../model/definition";
-import { hostOf, type TaskJson } from "../../model/mesos-json";
-import type { Host } from "../../system/ports";
 
 const MEASURE_SEC = 2;
 const MIB = 2 ** 20;

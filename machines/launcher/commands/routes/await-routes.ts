@@ -1,7 +1,7 @@
 import type { WaitEvent } from "../../../../lib/contracts/requests/waits";
-import { askLeader } from "../../feed/call";
-import { parseJson } from "../../model/definition";
-import { hostOf } from "../../model/mesos-json";
+import { parseJson } from "../../../runtime/model/definition";
+import { hostOf } from "../../../runtime/model/mesos-json";
+import { askLeader } from "../../feed/ask-leader";
 import { queryRoutes, readShared, routersAmong } from "../../routes/router";
 import { routesFile } from "../../routes/service-routes";
 import { WaitEnd } from "../../updates/awaited";

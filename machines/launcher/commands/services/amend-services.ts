@@ -1,4 +1,5 @@
 import { type Amendment, isObject } from "../../../../lib/contracts/amendment-format";
+import { parseJson } from "../../../runtime/model/definition";
 import {
   ADDRESSES_ASSET,
   assignmentsFile,
@@ -7,14 +8,13 @@ import {
 } from "../../addresses/address-files";
 import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions/shared-file";
 import { readDefinition, readService } from "../../model/declared";
-import { parseJson } from "../../model/definition";
 import { keepFormerSharers } from "../../model/sharers";
 import { amendedNames, amendmentFile, keepFormerLinks } from "../../protection/policies";
 import { ALL_POLICIES } from "../../protection/publisher";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { parseOwner, type Claim, readClaims, withClaim, writeClaims } from "../owners";
+import { type Claim, parseOwner, readClaims, withClaim, writeClaims } from "../owners";
 import { amended, amendmentText, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
 import { kindOf } from "./stop-service";

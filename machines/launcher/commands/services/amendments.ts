@@ -1,9 +1,9 @@
 /** Amendments are additions to the definitions of a service. They are not part of the hash, so a changed one restarts no task. */
 import { type Amendment, isObject } from "../../../../lib/contracts/amendment-format";
+import { LABELS, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import { REPAIR } from "../../model/damage";
-import { LABELS, parseJson, type TaskInfo } from "../../model/definition";
 import { amendmentFile } from "../../protection/policies";
-import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 
 export function amendmentText(host: Host, name: string): string {

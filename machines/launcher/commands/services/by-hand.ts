@@ -1,9 +1,9 @@
 /** The requests with which users stop, start and restart a service. */
+import { isName } from "../../../runtime/model/ids";
 import { type Handler, Refusal } from "../../api/handler";
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { revokeCompletion } from "../../model/completion";
 import { leads, readService } from "../../model/declared";
-import { isName } from "../../model/ids";
 import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, Failure, requireName } from "../command";

@@ -1,11 +1,17 @@
 import type { ServiceOptions, Upload } from "../../../../lib/contracts/requests/deploys";
-import { versionOf, type TaskSpec } from "../../../../lib/contracts/task-spec";
+import { type TaskSpec, versionOf } from "../../../../lib/contracts/task-spec";
+import {
+  labelOf,
+  MOST_REPLICAS,
+  parseJson,
+  type TaskInfo,
+  volumeResources,
+} from "../../../runtime/model/definition";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { keepState, keptState, staysDown } from "../../hand-over/services";
 import { readCompletion, writeCompletion } from "../../model/completion";
 import { inUse, readDefinition, readService, type Service } from "../../model/declared";
-import { parseJson, type TaskInfo, volumeResources, labelOf, MOST_REPLICAS } from "../../model/definition";
 import { derive, hashOf } from "../../model/derivation";
 import { followsVolume } from "../../model/moves";
 import { writeScale } from "../../model/scale";
@@ -31,7 +37,7 @@ import { keepPrevious, readPrevious } from "./previous";
 import { awaitedRoutesFile, pausedFile, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
-import { installWanted, isOutranked, startTasks, taskFinder, type DesiredTask } from "./wanted";
+import { type DesiredTask, installWanted, isOutranked, startTasks, taskFinder } from "./wanted";
 
 export const installService: Handler<"install-service"> = {
   // The launcher's process can neither check routes, nor change the links for jobs and scales in Mesos' own folder.

@@ -1,8 +1,8 @@
 import { generationAt } from "../../../../lib/contracts/generation";
+import { secondsOf } from "../../../runtime/model/ids";
+import { isSettled, type View } from "../../../runtime/model/view";
 import { readService, type Service } from "../../model/declared";
-import { secondsOf } from "../../model/ids";
 import { readRemovals } from "../../model/removals";
-import { isSettled, type View } from "../../model/view";
 import type { Context } from "../command";
 
 /** A roll-back takes the generation right after that of its update, so the next change must leave that one out. */

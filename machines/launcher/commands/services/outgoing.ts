@@ -3,10 +3,10 @@
  * has succeeded, or until its room is needed. `outgoing/NAME` marks it, for as long as no stack claims it again.
  */
 import type { Owner } from "../../../../lib/contracts/requests/deploys";
+import { parseJson } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import { readService } from "../../model/declared";
-import { parseJson } from "../../model/definition";
 import { installRoutes, routesFile } from "../../routes/service-routes";
-import type { Host } from "../../system/ports";
 import { changing, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
 import { awaitedRoutesFile, awaitingRoutes, outgoingFile, outgoingFolder, wantedFile } from "./service-files";

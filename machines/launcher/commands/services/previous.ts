@@ -4,13 +4,13 @@
  * `NAME.previous` has the definition of each replica on a line, with its secrets. It exists from the beginning of an update until all
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
+import { labelOf, type Mount, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import { groupBy, isSteady, type Task, type View } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import { isDamaged } from "../../model/damage";
 import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
-import { labelOf, type Mount, parseJson, type TaskInfo } from "../../model/definition";
 import { firstOvertaken, isLaterThan } from "../../model/missed-update";
-import { groupBy, isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
-import type { Host } from "../../system/ports";
 import { readUpdate } from "../../updates/records";
 import { definitionFile, previousFile, unstartedFile } from "./service-files";
 

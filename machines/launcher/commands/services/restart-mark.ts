@@ -1,7 +1,7 @@
 /** Lets `wait-service` know that it follows the restart of a version that has proven itself. */
+import type { View } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import { inUse, type Service } from "../../model/declared";
-import type { View } from "../../model/view";
-import type { Host } from "../../system/ports";
 
 /** A later wait has another cause. */
 const VALID_SEC = 60;

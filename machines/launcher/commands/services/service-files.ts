@@ -1,9 +1,9 @@
 /** The paths of the files that model/declared.ts describes. */
+import type { View } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import { damageText } from "../../model/damage";
 import type { Service, Wanted } from "../../model/declared";
 import { firstOvertaken } from "../../model/missed-update";
-import type { View } from "../../model/view";
-import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 
 export const definitionFile = ({ paths }: Host, task: string): string => `${paths.tasks}/${task}.json`;

@@ -1,3 +1,5 @@
+import { groupBy } from "../../../runtime/model/view";
+import type { Host } from "../../../runtime/system/ports";
 import { handOverFile } from "../../hand-over/files";
 import { jobFile } from "../../jobs/job-files";
 import { readService, servedFile, type Service } from "../../model/declared";
@@ -5,10 +7,8 @@ import { noteRemoval, versionOf } from "../../model/removals";
 import { scaleFile } from "../../model/scale";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
-import { groupBy } from "../../model/view";
 import { amendmentFile } from "../../protection/policies";
 import { installRoutes } from "../../routes/service-routes";
-import type { Host } from "../../system/ports";
 import { awaitedFile, updateFile } from "../../updates/records";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";

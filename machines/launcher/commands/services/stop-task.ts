@@ -1,8 +1,8 @@
+import { fillId, parseTaskId } from "../../../runtime/model/ids";
+import { groupBy, type Task } from "../../../runtime/model/view";
 import { completionFile } from "../../model/completion";
 import { leads, readService, type Service } from "../../model/declared";
-import { fillId, parseTaskId } from "../../model/ids";
 import { recordFile } from "../../model/record";
-import { groupBy, type Task } from "../../model/view";
 import { leaveRoutes } from "../../routes/leaving";
 import { type Command, type Context, requireName } from "../command";
 import { endIfLeading } from "../ending";

@@ -1,9 +1,9 @@
+import { labelOf, type TaskInfo } from "../../../runtime/model/definition";
+import { parseTaskId } from "../../../runtime/model/ids";
 import type { Service } from "../../model/declared";
-import { labelOf, type TaskInfo } from "../../model/definition";
-import { parseTaskId } from "../../model/ids";
 import { type Context, Failure } from "../command";
 import { previousFile } from "./service-files";
-import { installWanted, startTasks, taskFinder, type DesiredTask } from "./wanted";
+import { type DesiredTask, installWanted, startTasks, taskFinder } from "./wanted";
 
 /** Makes complete definitions the wanted ones, by default with no version to return to. A service that was stopped by hand stays stopped. */
 export async function switchTo(

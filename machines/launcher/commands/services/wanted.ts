@@ -1,4 +1,7 @@
 /** Changes which tasks of a service should run, on this host. The caller holds the service's lock. */
+import { isSettled, type Task, type View } from "../../../runtime/model/view";
+import { leftDownFile } from "../../hand-over/files";
+import { readCompletion, revokeCompletion } from "../../model/completion";
 import {
   type Installed,
   keepsSurplus,
@@ -7,10 +10,7 @@ import {
   readService,
   type Service,
 } from "../../model/declared";
-import { leftDownFile } from "../../hand-over/files";
-import { readCompletion, revokeCompletion } from "../../model/completion";
 import { pruneArchives } from "../../model/task-files";
-import { isSettled, type Task, type View } from "../../model/view";
 import { installRoutes } from "../../routes/service-routes";
 import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";

@@ -1,16 +1,12 @@
 /** The calling side of a connection to a launcher. */
 import { FEED_PORT } from "../../../lib/contracts/ports";
-import { leads } from "../model/declared";
-import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 import { Channel } from "./channel";
 import {
-  type Answer,
   decode,
   encode,
   type FromLauncher,
   HEARTBEAT_SEC,
-  type Question,
   secretOf,
   type ToLauncher,
   type Topic,
@@ -62,18 +58,4 @@ export function callLauncher(
     );
     channel.greet(call.topic);
   });
-}
-
-/** Asks the launcher that leads. Undefined if that serves no feed, or does not answer. */
-export async function askLeader(host: Host, view: View, question: Question): Promise<Answer | undefined> {
-  if (view.leader === undefined) return undefined;
-  let answer: Answer | undefined;
-  const master = leads(host, view) ? host.address : view.leader.address;
-  await callLauncher(host, {
-    master,
-    topic: "network",
-    first: { question },
-    message: (one) => (answer = one.answer),
-  });
-  return answer;
 }

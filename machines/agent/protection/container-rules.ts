@@ -1,7 +1,6 @@
-import { groupBy } from "../model/view";
-import { isOnHost, type Member } from "./members";
+import { isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
+import { groupBy } from "../../runtime/model/view";
 import { addressesOf, type Permissions, permissionsOf } from "./permissions";
-import type { Policies } from "./policies";
 import { rulesOf } from "./rules";
 
 export interface ContainerRules {

@@ -3,7 +3,7 @@
  * Stored certificates are for these keys, so the bytes must never change.
  */
 import { createECDH, createHash } from "crypto";
-import { idOf } from "../routes/router";
+import { idOf } from "./encryption";
 
 /** The router's settings on which the keys depend. Another authority gets other keys, so no certificate of a test server stays in use. */
 export interface KeySettings {

@@ -23,7 +23,7 @@ import {
   ROUTER_PORTS,
   WEAVE_INTERFACES,
 } from "../../../lib/contracts/ports";
-import { isOnHost, type Member } from "./members";
+import { isOnHost, type Member } from "../../runtime/feed/network-tables";
 import type { Addresses, HostPorts, Peers, Permissions } from "./permissions";
 
 /** The sets in which the kernel notes what it refuses: connections to tasks, to machines, and from tasks. Agents read them by name. */

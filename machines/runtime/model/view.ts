@@ -14,7 +14,6 @@ import {
 } from "./mesos-json";
 import { parseOneOffId } from "./one-off";
 import type { Periods } from "./periods";
-import { heldVolumes } from "./volume-use";
 
 /** The part of the leading master's state that the launcher needs. It is plain data, so that commands can get it from the launcher. */
 export interface View {
@@ -282,3 +281,8 @@ export function onlyService(view: View, name: string | undefined): View {
 }
 
 export const NO_LEADER = "no leading Mesos master answers";
+
+/** The volumes of which a task has all or a share, by their own resources. */
+export function heldVolumes(amounts: Amounts = {}): string[] {
+  return Object.keys(amounts).flatMap((name) => /^(?:shared-)?(volume-.*)/.exec(name)?.[1] ?? []);
+}

@@ -1,9 +1,9 @@
 /** Computes the tables of names. Launchers do, and so do agents while they have no feed. */
-import type { Rows } from "../feed/table";
 import { labelIn } from "../model/definition";
 import { parseTaskId } from "../model/ids";
 import { endpointOf, type FrameworkJson, hostOf, type MasterState, type TaskJson } from "../model/mesos-json";
-import type { Application, DiscoveryPort, NamedProcess, NamedTask } from "./tables";
+import type { Application, DiscoveryPort, NamedProcess, NamedTask } from "./network-tables";
+import type { Rows } from "./table";
 
 interface Discoverable extends TaskJson {
   readonly discovery?: {

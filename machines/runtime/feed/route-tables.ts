@@ -1,6 +1,6 @@
 /** The tables of the topic `routes`. */
-import type { Rows, Table } from "../feed/table";
 import { groupBy } from "../model/view";
+import type { Rows, Table } from "./table";
 
 /** The line `SERVICE JSON` of each service; see `machines/agent/routes/routes.ts`. */
 export const ROUTES: Table<string> = "routes";
@@ -9,7 +9,7 @@ export const ROUTES: Table<string> = "routes";
  * replicas that may not. `PORTS` has commas between those of its routes, or 0, and its published ones, like `tcp/5432`.
  */
 export const REPLICAS: Table<string> = "replicas";
-/** The line of each host name; see `certificates/store.ts`. */
+/** The line of each host name; see `router/certificates.ts`. */
 export const CERTIFICATES: Table<string> = "certificates";
 
 /** While a service restarts on purpose, its requests wait for a replica that listens. */

@@ -1,7 +1,7 @@
 /** Who may connect to whom. Both ends of a connection check it, so old rules at one end do not help a task that gets a used address. */
-import { groupBy } from "../model/view";
-import { isOnHost, type Member } from "./members";
-import type { Policies, Policy } from "./policies";
+import type { Policy } from "../../launcher/protection/policies";
+import { isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
+import { groupBy } from "../../runtime/model/view";
 
 /** One direction of the connections of a container. */
 export interface Peers {
