@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { isIPv4 } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
-import { proxyOption } from "../../client/cluster/ssh/bastion";
+import { proxyOption } from "../../client/cluster/ssh/ssh-args";
 import { agentSocket, keysIn } from "../../client/ssh-keys/user-agents";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { type Destination, readDestination } from "./cluster-options";

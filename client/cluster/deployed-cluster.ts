@@ -10,7 +10,7 @@ import { withHomeOutputs } from "./outputs/home-outputs";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
-import type { Bastion } from "./ssh/bastion";
+import type { Bastion } from "../../lib/contracts/output-format";
 import { frontsOf } from "./urls";
 import { type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
 

@@ -36,7 +36,7 @@ beforeEach(() => {
   );
   jest.mocked(onHost).mockImplementation(async (_cluster, _host, _command, { input = "" } = {}) => {
     received.push(
-      ...input
+      ...String(input)
         .trimEnd()
         .split("\n")
         .map((line) => JSON.parse(line.replace(/^\S+/, "")) as unknown),

@@ -1,7 +1,7 @@
 /** Finds the machines that the user means, without a login to them. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { nodeNames } from "../../../client/cluster/nodes";
-import type { Bastion } from "../../../client/cluster/ssh/bastion";
+import type { Bastion } from "../../../lib/contracts/output-format";
 import { bastionLogin, type Login, machineLogin } from "../../../client/cluster/ssh/login";
 import { refusedRoute } from "../../../client/cluster/ssh/records";
 

@@ -7,7 +7,7 @@ import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { explainFailedSsh } from "../../../client/cluster/ssh/changed-host-key";
-import { endingErrors } from "../../../client/cluster/ssh/end-errors";
+import { endingErrors } from "../../../client/cluster/ssh/session";
 import { loginShellLine, outputLine } from "../../../client/cluster/ssh/login-shell";
 import { printOutput } from "../../../client/cluster/ssh/print-output";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../../client/cluster/ssh/ssh-args";

@@ -1,10 +1,9 @@
 /** The launchers of a cluster, as commands use them. */
 import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
 import { withOldLaunchers } from "../../../cli/migration/old-launcher";
-import { COMMAND } from "../../terminal/command-name";
 import type { DeployedCluster } from "../deployed-cluster";
 import { NotDeployed } from "../not-deployed";
-import { isBlank } from "../ssh/run";
+import { missingProgramFix } from "../ssh/run";
 import { Masters } from "./masters";
 import { overSsh } from "./over-ssh";
 import { LauncherError, type Listeners } from "./session";
@@ -40,12 +39,7 @@ export async function askAny<Name extends RequestName>(
     const { host, code } = error;
     const message = `no master could be queried: ${error.message}`;
     if (code !== "no-launcher") throw new LauncherError(host, code, message);
-    const fix = isBlank(cluster, host)
-      ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
-      : cluster.migration
-        ? `to finish the migration, run: npx ${COMMAND} deploy`
-        : "deploy the stack of the services first";
-    throw new NotDeployed(`${message}; ${fix}`);
+    throw new NotDeployed(`${message}; ${missingProgramFix(cluster, host)}`);
   }
 }
 

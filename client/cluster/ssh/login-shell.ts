@@ -1,16 +1,7 @@
+import { StringDecoder } from "node:string_decoder";
 import { BEGIN_LINE } from "../../../lib/contracts/ssh-sessions";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { explainedRefusal } from "./changed-host-key";
 
-/** How a command on a machine ended, and what it printed. */
-export interface Run {
-  readonly status: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/** Exit code if ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
-export const RAN_NOTHING = 254;
 export const NO_SHELL =
   "the login succeeded, but the command did not run; give this user an ordinary login shell: chsh";
 
@@ -19,7 +10,7 @@ export function loginShellLine(command: string): string {
   return `exec sh -c ${shellWord(command)}`;
 }
 
-/** Like `loginShellLine`, and marks where the command's output and errors begin, for `ownOutput`. */
+/** Like `loginShellLine`, and marks where the command's output and errors begin, for `AfterGreeting`. */
 export function readableLine(command: string): string {
   const begin = `echo '${BEGIN_LINE.trimEnd()}'`;
   return loginShellLine(`${begin}; ${begin} >&2; ${command}`);
@@ -30,27 +21,30 @@ export function outputLine(command: string): string {
   return loginShellLine(`echo '${BEGIN_LINE.trimEnd()}'; ${command}`);
 }
 
-/** Removes the output of the login shell from that of a `readableLine`. If the command did not run, the result is a failure. */
-export function ownOutput({ status, stdout, stderr }: Run): Run {
-  const [own, errors] = [afterBegin(stdout), afterBegin(stderr)];
-  if (own !== undefined) return { status, stdout: own, stderr: errors ?? stderr };
-  if (status !== 0) return { status, stdout, stderr: explainedRefusal(stderr) || stdout };
-  return { status: RAN_NOTHING, stdout: "", stderr: `${stderr}${NO_SHELL}` };
-}
+/** Separates the output of a command from that of the login shell before it. */
+export class AfterGreeting {
+  public hasBegun = false;
+  private before = Buffer.alloc(0);
+  private readonly decoder = new StringDecoder();
 
-/** Whether a `readableLine` has started its command. */
-export function hasBegun({ stdout, stderr }: Run): boolean {
-  return stdout.includes(BEGIN_LINE) || stderr.includes(BEGIN_LINE);
-}
+  /** The output of the login shell so far. */
+  public get greeting(): string {
+    return this.before.toString();
+  }
 
-function afterBegin(text: string): string | undefined {
-  const at = text.indexOf(BEGIN_LINE);
-  return at < 0 ? undefined : text.slice(at + BEGIN_LINE.length);
-}
+  /** The command's part of the next chunk. */
+  public bytes(chunk: Buffer): Buffer {
+    if (this.hasBegun) return chunk;
+    const all = Buffer.concat([this.before, chunk]);
+    const at = all.indexOf(BEGIN_LINE);
+    this.hasBegun = at >= 0;
+    this.before = this.hasBegun ? all.subarray(0, at) : all;
+    return all.subarray(this.hasBegun ? at + BEGIN_LINE.length : all.length);
+  }
 
-/** Removes the output of the login shell from the errors of a `readableLine`. */
-export function ownErrors(stderr: string): string {
-  return afterBegin(stderr) ?? explainedRefusal(stderr);
+  public text(chunk: Buffer): string {
+    return this.decoder.write(this.bytes(chunk));
+  }
 }
 
 /**
@@ -60,19 +54,12 @@ export function ownErrors(stderr: string): string {
  * @throws Error if the command did not run
  */
 export async function* ownBytes(output: AsyncIterable<Buffer>, ended: Promise<void>): AsyncGenerator<Buffer> {
-  let greeting: Buffer | undefined = Buffer.alloc(0);
+  const filter = new AfterGreeting();
   for await (const chunk of output) {
-    if (greeting === undefined) {
-      yield chunk;
-      continue;
-    }
-    greeting = Buffer.concat([greeting, chunk]);
-    const at = greeting.indexOf(BEGIN_LINE);
-    if (at < 0) continue;
-    yield greeting.subarray(at + BEGIN_LINE.length);
-    greeting = undefined;
+    const own = filter.bytes(chunk);
+    if (own.length > 0) yield own;
   }
-  if (greeting === undefined) return;
+  if (filter.hasBegun) return;
   await ended;
   throw new Error(NO_SHELL);
 }

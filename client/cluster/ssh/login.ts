@@ -1,5 +1,5 @@
 import type { DeployedCluster } from "../deployed-cluster";
-import type { Bastion } from "./bastion";
+import type { Bastion } from "../../../lib/contracts/output-format";
 
 /** The address, user and key for one SSH login. */
 export interface Login {

@@ -2,16 +2,17 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
 import type { KeyAgent } from "../deployed-cluster";
 import { explainRefusal, type Refusal, refusalIn } from "./changed-host-key";
 import type { Route } from "./login";
-import { NO_SHELL, RAN_NOTHING } from "./login-shell";
+import { NO_SHELL } from "./login-shell";
 import { noteRoute, recordedPlace, recordsFolder } from "./records";
 import { isAlive, leaveConnection, lentConnection, type Seat } from "./run-sharing";
-import { runSession, type Session, type SessionOptions } from "./session";
+import { RAN_NOTHING, runSession, type Session, type SessionOptions } from "./session";
 import { NO_SOCKET } from "./sharing";
-import { type KnownHosts, knownHostsOf, SSH_COULD_NOT_CONNECT } from "./ssh-args";
+import { type KnownHosts, knownHostsOf, SSH_COULD_NOT_CONNECT, stepArgs } from "./ssh-args";
 import { reserveTurns } from "./turns";
 
 /** sshd turns connections away at random, or answers late, when many come at once (MaxStartups). */
@@ -34,6 +35,8 @@ export interface MachineContext {
 }
 
 export interface RunOptions extends SessionOptions {
+  /** Whether the command's errors are only returned, and not printed too. */
+  readonly isQuiet?: boolean;
   /** Whether a refused connection fails at once. Otherwise it is taken for a firewall's limit, which only a pause lifts. */
   readonly failsIfRefused?: boolean;
   /** Takes the place of the record. The session then shares no connection of the run, because later steps would trust it. */
@@ -148,11 +151,14 @@ export class Machine {
           ? await seat.connection(this.route)
           : lentConnection(this.route.machine);
     if (shared === undefined || !fs.existsSync(shared.socket)) await this.awaitTurns(1);
+    // The messages of ssh go to a file, so they never mix with the errors of the command.
     const log = path.join(scratch, `ssh-${sessions++}.log`);
-    const login = { agents, knownHosts, log, sharing: shared?.options };
-    const session = await runSession(this.route, login, command, options).finally(
+    const args = stepArgs(this.route, { agents, knownHosts, log, sharing: shared?.options });
+    const onErrors = options.isQuiet ? undefined : (text: string) => void process.stderr.write(text);
+    const ended = await runSession(args, command, { onErrors, ...options }).finally(
       () => shared && leaveConnection(shared),
     );
+    const session = { ...ended, log: ended.log + takeLog(log) };
     if (shared === undefined || session.status !== SSH_COULD_NOT_CONNECT) return this.outcomeOf(session);
     if (NO_SOCKET.test(session.log)) {
       this.canShare = false;
@@ -179,12 +185,8 @@ export class Machine {
     if (status !== SSH_COULD_NOT_CONNECT) {
       if (greeting !== undefined) return { ...session, isLost: status > 128 };
       const message = `${log}${this.record} at ${this.address}, user ${this.route.machine.user}: ${NO_SHELL}`;
-      return {
-        ...session,
-        status: status || RAN_NOTHING,
-        isLost: status > 128,
-        failure: { kind: "no-shell", message },
-      };
+      const isLost = status > 128 && status !== RAN_NOTHING;
+      return { ...session, isLost, failure: { kind: "no-shell", message } };
     }
     const refusal = refusalIn(log);
     if (refusal === undefined) {
@@ -203,6 +205,15 @@ export class Machine {
     // A record may have no place. But hosts of your own have their address as name, and instances in a cloud an id.
     return (place === undefined ? !owner.includes(".") : place === this.place) ? owner : undefined;
   }
+}
+
+/** The messages that ssh would have for a connection of its own. */
+function takeLog(file: string): string {
+  const text = textOrEmpty(file);
+  fs.rmSync(file, { force: true });
+  return text
+    .replaceAll("\r", "")
+    .replace(/^(?:mux_client_|ControlSocket |Control socket connect).*\n?/gm, "");
 }
 
 /** The last message of ssh. */

@@ -1,15 +1,13 @@
-import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
 import * as fs from "node:fs";
-import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { NotDeployed } from "../not-deployed";
-import { endingErrors } from "./end-errors";
-import { hasBegun, ownOutput, readableLine, type Run } from "./login-shell";
+import { explainedRefusal } from "./changed-host-key";
+import { RAN_NOTHING, runSession, runSessionSync, type Session, type SessionOptions } from "./session";
+import { NO_SHELL } from "./login-shell";
 import { NO_SOCKET, socketIn, stopSharing } from "./sharing";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh-args";
 
@@ -22,14 +20,6 @@ export interface RemoteRun {
   readonly stderr: string;
 }
 
-/** The input of a command, and whether it must survive Ctrl-C. */
-interface SessionOptions {
-  readonly input?: string;
-  readonly detached?: boolean;
-  /** Takes over the input and output of each ssh that is tried, and returns the output up to the start of the command. */
-  readonly talk?: (ssh: ChildProcessWithoutNullStreams) => Promise<string>;
-}
-
 const PROXY_ENDED = /Connection closed by UNKNOWN|_exchange_identification: Connection closed/;
 
 /** The sockets that a session is opening. */
@@ -39,18 +29,10 @@ const opening = new Set<string>();
 const LOGIN_MS = 3_000;
 const POLL_MS = 20;
 
-/** Runs a command on a host, with an optional input, and waits until it ends. */
+/** Runs a command on a host, and blocks until it ends. */
 function runOn(cluster: DeployedCluster, host: string, command: string, input?: Buffer): RemoteRun {
-  const attempt = (login: readonly string[]): RemoteRun => {
-    const { error, ...run } = spawnSync("ssh", [...login, readableLine(command)], {
-      encoding: "utf8",
-      input: input ?? "",
-      maxBuffer: 64 * 1024 * 1024,
-    });
-    if (run.stderr && needsOwnLogin(login, run)) return attempt(sshArgs(cluster, host, "own"));
-    if (error) return { host, status: SSH_COULD_NOT_CONNECT, stdout: "", stderr: error.message };
-    return resultOn(host, login, run);
-  };
+  const attempt = (login: readonly string[]): RemoteRun =>
+    resultOn(host, login, runSessionSync(login, command, input)) ?? attempt(sshArgs(cluster, host, "own"));
   return attempt(sshArgs(cluster, host, "open"));
 }
 
@@ -59,50 +41,35 @@ export async function onHost(
   cluster: DeployedCluster,
   host: string,
   command: string,
-  { input, detached, talk }: SessionOptions = {},
+  options: SessionOptions = {},
 ): Promise<RemoteRun> {
-  const attempt = async (login: readonly string[]): Promise<RemoteRun> => {
-    const args = [...((input ?? talk) === undefined ? ["-n"] : []), ...login, readableLine(command)];
-    const ssh = endingErrors(spawn("ssh", args, { detached }));
-    ssh.stdin.on("error", () => undefined);
-    if (talk === undefined) ssh.stdin.end(input);
-    const [stdout, stderr] = await Promise.all([
-      talk?.(ssh) ?? text(ssh.stdout),
-      text(ssh.stderr),
-      once(ssh, "close"),
-    ]);
-    const run = { status: ssh.exitCode, stdout, stderr };
-    return needsOwnLogin(login, run) ? attempt(sshArgs(cluster, host, "own")) : resultOn(host, login, run);
-  };
-  const login = sshArgs(cluster, host, detached ? "detached" : "open");
+  const attempt = async (login: readonly string[]): Promise<RemoteRun> =>
+    resultOn(host, login, await runSession(login, command, options)) ??
+    attempt(sshArgs(cluster, host, "own"));
+  const login = sshArgs(cluster, host, options.detached ? "detached" : "open");
   const socket = socketIn(login);
   if (socket === undefined || fs.existsSync(socket)) return attempt(login);
   if (opening.has(socket)) {
-    for (
-      let waited = 0;
-      waited < LOGIN_MS && opening.has(socket) && !fs.existsSync(socket);
-      waited += POLL_MS
-    )
-      await sleep(POLL_MS);
+    const until = Date.now() + LOGIN_MS;
+    while (Date.now() < until && opening.has(socket) && !fs.existsSync(socket)) await sleep(POLL_MS);
     return attempt(login);
   }
   opening.add(socket);
   return attempt(login).finally(() => opening.delete(socket));
 }
 
-/** Whether ssh has run nothing, because it could not create its socket, or because a proxy has failed whose reason it hides. */
-function needsOwnLogin(login: readonly string[], run: Run): boolean {
-  if (run.status !== SSH_COULD_NOT_CONNECT || hasBegun(run)) return false;
-  if (!login.some((arg) => arg.includes("ControlMaster=auto"))) return false;
-  if (NO_SOCKET.test(run.stderr)) stopSharing();
-  return NO_SOCKET.test(run.stderr) || PROXY_ENDED.test(run.stderr);
-}
-
-function resultOn(host: string, login: readonly string[], run: Run): RemoteRun {
-  const { status, stdout, stderr } = ownOutput(run);
+/** Undefined if the command needs a login of its own: ssh could not create its socket, or a proxy has failed whose reason it hides. */
+function resultOn(host: string, login: readonly string[], session: Session): RemoteRun | undefined {
+  const { status, stdout, stderr, log, greeting } = session;
+  const isLost = status === SSH_COULD_NOT_CONNECT;
+  if (isLost && greeting === undefined && login.includes("ControlMaster=auto")) {
+    if (NO_SOCKET.test(log)) stopSharing();
+    if (NO_SOCKET.test(log) || PROXY_ENDED.test(log)) return undefined;
+  }
+  const hint = greeting === undefined && status === RAN_NOTHING ? NO_SHELL : "";
   // If a shared connection breaks, ssh gives no reason.
-  const reason = status === SSH_COULD_NOT_CONNECT && socketIn(login) ? "Connection closed" : "";
-  return { host, status: status ?? SSH_COULD_NOT_CONNECT, stdout, stderr: stderr.trim() || reason };
+  const reason = isLost && socketIn(login) ? "Connection closed" : "";
+  return { host, status, stdout, stderr: (explainedRefusal(log) + stderr + hint).trim() || reason };
 }
 
 /**
@@ -118,20 +85,28 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
     errors.push(`${master}: ${run.stderr}`);
     if (run.status === SSH_COULD_NOT_CONNECT) continue;
     if (!/command not found|No such file/.test(run.stderr)) break;
-    const fix = isBlank(cluster, master)
-      ? `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`
-      : cluster.migration
-        ? `to finish the migration, run: npx ${COMMAND} deploy`
-        : "deploy the stack of the services first";
-    throw new NotDeployed(`no master could be queried: ${errors.join("; ")}; ${fix}`);
+    throw new NotDeployed(
+      `no master could be queried: ${errors.join("; ")}; ${missingProgramFix(cluster, master)}`,
+    );
   }
   throw new Error(`no master could be queried: ${errors.join("; ")}`);
 }
 
+/** The fix for a master that lacks one of our programs. */
+export function missingProgramFix(cluster: DeployedCluster, master: string): string {
+  if (isBlank(cluster, master))
+    return `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`;
+  return cluster.migration
+    ? `to finish the migration, run: npx ${COMMAND} deploy`
+    : "deploy the stack of the services first";
+}
+
+const BLANK = 3;
+
 /** Only clusters that we have set up name the addresses of their nodes, and have this file. */
 export function isBlank(cluster: DeployedCluster, host: string): boolean {
-  const command = `[ -e ${NODE_ENV_PATH} ] || echo blank`;
-  return cluster.nodeAddresses !== undefined && runOn(cluster, host, command).stdout.includes("blank");
+  const command = `[ -e ${NODE_ENV_PATH} ] || exit ${BLANK}`;
+  return cluster.nodeAddresses !== undefined && runOn(cluster, host, command).status === BLANK;
 }
 
 /** Runs a command on several hosts at once. */

@@ -1,113 +1,141 @@
-/** One run of ssh for a step. Its own messages go to a file, so they never mix with the errors of the command. */
-import { spawn } from "node:child_process";
+/** One run of ssh, for a command or a step. It separates the output of the remote command from that of the login shell. */
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import * as fs from "node:fs";
 import type { Readable } from "node:stream";
-import { BEGIN_LINE } from "../../../lib/contracts/ssh-sessions";
-import { endingErrors } from "./end-errors";
-import type { Route } from "./login";
-import { readableLine } from "./login-shell";
-import { SSH_COULD_NOT_CONNECT, stepArgs, type StepLogin } from "./ssh-args";
+import { AfterGreeting, readableLine } from "./login-shell";
+import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
 
 /** The input and output of a command. */
 export interface SessionOptions {
   /** A function is called for each try. If its stream fails, the command is killed, and the session rejects with that error. */
   readonly input?: string | Buffer | (() => Readable);
-  /** Whether the input stays open after that text, so that the command notices when the step ends. */
+  /** Whether the input stays open after that text, so that the command notices when this process ends. */
   readonly keepsInputOpen?: boolean;
   /** Gets each line of the output as it comes. The result then has none. */
   readonly onLine?: (line: string) => void;
-  /** Whether the command's errors are only returned, and not printed too. */
-  readonly isQuiet?: boolean;
+  /** Gets the command's errors as they come. */
+  readonly onErrors?: (text: string) => void;
+  /** Gets the ssh of each try. */
+  readonly onStart?: (ssh: ChildProcessWithoutNullStreams) => void;
+  /** Whether ssh must survive Ctrl-C and the end of this process. */
+  readonly detached?: boolean;
   /** Ends ssh. */
   readonly signal?: AbortSignal;
 }
 
 export interface Session {
-  /** The exit code of ssh, which is that of the command if it has ended. */
+  /** The exit code of ssh, which is that of the command if it has ended. It is never 0 if the command has not started. */
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** The messages of ssh itself. */
+  /** The messages of ssh and the login shell, if the command has not started. */
   readonly log: string;
   /** The login shell's output before the command; absent if the command has not started. */
   readonly greeting?: string;
 }
 
+/** Exit code if ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
+export const RAN_NOTHING = 254;
+
+const CHECK_MS = 100;
+
+/** The sessions that end with this process. */
+const running = new Set<ChildProcess>();
+process.once("exit", () => running.forEach((ssh) => ssh.kill()));
+
+/** Starts a sh command, whose output and errors each begin with `BEGIN_LINE`. */
+export function startSession(args: readonly string[], command: string, detached = false) {
+  const ssh = endingErrors(spawn("ssh", [...args, readableLine(command)], { detached }));
+  // The exit code reports a command that has not read its input.
+  ssh.stdin.on("error", () => undefined);
+  return ssh;
+}
+
 /** Runs a sh command. */
 export async function runSession(
-  route: Route,
-  login: StepLogin,
+  args: readonly string[],
   command: string,
-  { input = "", keepsInputOpen, onLine, isQuiet, signal }: SessionOptions,
+  { input = "", keepsInputOpen, onLine, onErrors, onStart, detached, signal }: SessionOptions,
 ): Promise<Session> {
-  const ssh = endingErrors(spawn("ssh", [...stepArgs(route, login), readableLine(command)]));
+  const ssh = startSession(args, command, detached);
   const kill = () => void ssh.kill();
+  const [output, errors] = [new AfterGreeting(), new AfterGreeting()];
   let [stdout, stderr] = ["", ""];
   let broken: Error | undefined;
-  const output = readOwn(ssh.stdout, (text) => {
+  ssh.stdout.on("data", (chunk: Buffer) => {
+    const text = output.text(chunk);
     stdout += text;
-    if (onLine === undefined) return;
+    if (onLine === undefined || !text.includes("\n")) return;
     const lines = stdout.split("\n");
     stdout = lines.pop() ?? "";
     for (const line of lines) onLine(line);
   });
-  const errors = readOwn(ssh.stderr, (text) => {
+  ssh.stderr.on("data", (chunk: Buffer) => {
+    const text = errors.text(chunk);
     stderr += text;
-    if (!isQuiet) process.stderr.write(text);
+    if (text !== "") onErrors?.(text);
   });
-  ssh.stdin.on("error", () => undefined);
   const source = typeof input === "function" ? input() : undefined;
   if (source === undefined) ssh.stdin[keepsInputOpen ? "write" : "end"](input);
   source?.pipe(ssh.stdin, { end: !keepsInputOpen });
   source?.on("error", (error) => ((broken = error), kill()));
-  process.once("exit", kill);
+  if (!detached) running.add(ssh);
   signal?.addEventListener("abort", kill);
   if (signal?.aborted) kill();
+  onStart?.(ssh);
   try {
     await once(ssh, "close");
   } catch {
     throw new Error("there is no ssh on PATH; install an OpenSSH client where Terraform runs");
   } finally {
-    process.off("exit", kill);
+    running.delete(ssh);
     signal?.removeEventListener("abort", kill);
     source?.destroy();
   }
   if (broken !== undefined) throw broken;
+  const end = endOf(ssh.exitCode, output, errors);
   // The last line of a connection that broke may be incomplete.
-  const status = ssh.exitCode ?? SSH_COULD_NOT_CONNECT;
-  if (onLine !== undefined && stdout !== "" && status !== SSH_COULD_NOT_CONNECT) onLine(stdout);
-  // If the command has not begun, the output of the login shell shows why.
-  const unexpected = [output, errors].map(({ before, hasBegun }) => (hasBegun ? "" : before)).join("");
-  const log = unexpected + takeLog(login.log);
-  return {
-    status,
-    stdout: onLine ? "" : stdout,
-    stderr,
-    log,
-    greeting: output.hasBegun ? output.before : undefined,
+  if (stdout !== "" && end.status !== SSH_COULD_NOT_CONNECT) onLine?.(stdout);
+  return { ...end, stdout: onLine ? "" : stdout, stderr };
+}
+
+/** The same for callers that cannot wait for a promise. */
+export function runSessionSync(
+  args: readonly string[],
+  command: string,
+  input: string | Buffer = "",
+): Session {
+  const run = spawnSync("ssh", [...args, readableLine(command)], { input, maxBuffer: 64 * 1024 * 1024 });
+  // A command need not read its input.
+  if (run.error && run.status === null)
+    return { status: SSH_COULD_NOT_CONNECT, stdout: "", stderr: "", log: run.error.message };
+  const [output, errors] = [new AfterGreeting(), new AfterGreeting()];
+  const [stdout, stderr] = [output.text(run.stdout), errors.text(run.stderr)];
+  return { ...endOf(run.status, output, errors), stdout, stderr };
+}
+
+function endOf(code: number | null, output: AfterGreeting, errors: AfterGreeting) {
+  const status = code ?? SSH_COULD_NOT_CONNECT;
+  const log = [output, errors].map((one) => (one.hasBegun ? "" : one.greeting)).join("");
+  return output.hasBegun
+    ? { status, log, greeting: output.greeting }
+    : { status: status || RAN_NOTHING, log };
+}
+
+/**
+ * Ends the error output of an ssh once that has failed, and all is read. After Ctrl-C or a kill, a shared connection keeps the pipe
+ * open until the remote command ends, so the event `close` might never come.
+ */
+export function endingErrors<T extends ChildProcess & { readonly stderr: Readable }>(ssh: T): T {
+  const { stderr } = ssh;
+  const check = (): void => {
+    if (stderr.destroyed || stderr.readableEnded) return;
+    if (stderr.readableLength > 0) later();
+    else stderr.once("end", () => stderr.destroy()).push(null);
   };
-}
-
-/** Passes on what follows our first line. */
-function readOwn(stream: Readable, onText: (text: string) => void): { before: string; hasBegun: boolean } {
-  const seen = { before: "", hasBegun: false };
-  stream.setEncoding("utf8").on("data", (text: string) => {
-    if (seen.hasBegun) return onText(text);
-    const all = (seen.before += text);
-    const at = all.indexOf(BEGIN_LINE);
-    if (at < 0) return;
-    Object.assign(seen, { before: all.slice(0, at), hasBegun: true });
-    onText(all.slice(at + BEGIN_LINE.length));
+  // Node reads its pipes between timers and immediates.
+  const later = (): void => void setTimeout(() => setImmediate(check), CHECK_MS).unref();
+  return ssh.once("exit", (code) => {
+    if (code === null || code === SSH_COULD_NOT_CONNECT) later();
   });
-  return seen;
-}
-
-/** The messages that ssh would have for a connection of its own. */
-function takeLog(file: string): string {
-  const text = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
-  fs.rmSync(file, { force: true });
-  return text
-    .replaceAll("\r", "")
-    .replace(/^(?:mux_client_|ControlSocket |Control socket connect).*\n?/gm, "");
 }

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster, KeyAgent } from "../deployed-cluster";
-import { proxyOption } from "./bastion";
 import { bastionLogin, type Login, machineLogin, type Route } from "./login";
 import {
   keysKnownToUser,
@@ -121,6 +121,16 @@ function isSameServer(bastion: Login, machine: Login): boolean {
     (["address", "port", "user", "keyFile"] as const).every((part) => bastion[part] === machine[part]) &&
     keysOf(machine).some((key) => keysOf(bastion).includes(key))
   );
+}
+
+/**
+ * Option with which ssh connects through a bastion. The option ProxyJump would not pass our key and options on to it.
+ *
+ * @param args arguments with which ssh logs in to the bastion
+ */
+export function proxyOption(args: readonly string[]): string {
+  const quoted = args.map((arg) => shellWord(arg.replaceAll("%", "%%")));
+  return `ProxyCommand=ssh -W %h:%p ${quoted.join(" ")}`;
 }
 
 function loginArgs(

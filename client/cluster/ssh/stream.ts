@@ -1,13 +1,14 @@
-import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { Writable } from "node:stream";
-import { text } from "node:stream/consumers";
+import { buffer, text } from "node:stream/consumers";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
-import { endingErrors } from "./end-errors";
-import { ownBytes, ownErrors, readableLine } from "./login-shell";
+import { explainedRefusal } from "./changed-host-key";
+import { startSession } from "./session";
+import { AfterGreeting, ownBytes } from "./login-shell";
 import { socketIn } from "./sharing";
 import { sshArgs } from "./ssh-args";
 
@@ -28,9 +29,15 @@ const CLEAN_UP_MS = 5_000;
 export function streamOf(name: string, child: ChildProcessWithoutNullStreams): Stream {
   // a write reports its own error
   child.stdin.on("error", () => undefined);
-  const ended = Promise.all([once(child, "close"), text(child.stderr)]).then(([[code, signal], errors]) => {
-    if (code !== 0) throw new Error(`${name}: ${ownErrors(errors).trim() || `ended with ${code ?? signal}`}`);
-  });
+  const ended = Promise.all([once(child, "close"), buffer(child.stderr)]).then(
+    ([[code, signal], printed]) => {
+      if (code === 0) return;
+      const filter = new AfterGreeting();
+      const own = filter.text(printed);
+      const errors = filter.hasBegun ? own : explainedRefusal(filter.greeting);
+      throw new Error(`${name}: ${errors.trim() || `ended with ${code ?? signal}`}`);
+    },
+  );
   // it may fail before anybody waits for it
   ended.catch(() => undefined);
   const kill = () => {
@@ -49,8 +56,7 @@ export function streamOn(cluster: DeployedCluster, host: string, command: string
 }
 
 function streamWith(login: readonly string[], host: string, command: string, detached = false): Stream {
-  const ssh = spawn("ssh", ["-T", ...login, readableLine(command)], { detached });
-  const stream = streamOf(host, endingErrors(ssh));
+  const stream = streamOf(host, startSession(["-T", ...login], command, detached));
   return { ...stream, output: ownBytes(stream.output, stream.ended) };
 }
 

@@ -1,13 +1,12 @@
 /** Runs `keep-state` on one master. */
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { machineLogin } from "../ssh/login";
-import { readableLine } from "../ssh/login-shell";
 import { onHost } from "../ssh/run";
 import { expectedKeys, recordFile } from "../ssh/records";
+import { runSessionSync } from "../ssh/session";
 import { sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
 import { hasEnded, ownName } from "./holder";
@@ -126,7 +125,7 @@ export class Master {
   public close(): void {
     if (this.isHeld) {
       const { command, input } = keepStateCall(this.cluster.name, ["unlock", this.token]);
-      spawnSync("ssh", [...sshArgs(this.recordedLogin, this.host), readableLine(command)], { input });
+      runSessionSync(sshArgs(this.recordedLogin, this.host), command, input);
     }
     this.isHeld = false;
     fs.rmSync(recordFile(this.draft), { force: true });

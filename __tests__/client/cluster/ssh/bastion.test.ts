@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
-import { proxyOption } from "../../../../client/cluster/ssh/bastion";
 import { bastionLogin } from "../../../../client/cluster/ssh/login";
+import { proxyOption } from "../../../../client/cluster/ssh/ssh-args";
 
 describe("bastionLogin", () => {
   it("has the same user and key, and the bastion's own port and record of host keys", () => {

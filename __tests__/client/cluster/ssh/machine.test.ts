@@ -68,7 +68,7 @@ describe("a command", () => {
   });
 
   it("fails if the login shell does not run it", async () => {
-    expect(await machine([{ ...DONE, greeting: undefined }]).run("true")).toMatchObject({
+    expect(await machine([{ ...DONE, status: 254, greeting: undefined }]).run("true")).toMatchObject({
       status: 254,
       isLost: false,
       failure: { kind: "no-shell" },

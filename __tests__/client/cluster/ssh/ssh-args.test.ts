@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import { join } from "node:path";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
-import type { Bastion } from "../../../../client/cluster/ssh/bastion";
+import type { Bastion } from "../../../../lib/contracts/output-format";
 import { recordsFolder } from "../../../../client/cluster/ssh/records";
 import { sshArgs } from "../../../../client/cluster/ssh/ssh-args";
 import { temporaryDirectory } from "../../../simulation/rehearsal/support";
