@@ -82,7 +82,7 @@ describe("a folder of artifacts", () => {
     const waits = { depends_on: expect.arrayContaining([`terraform_data.${refusing}`]) };
 
     expect(Object.values(machines)).toMatchObject([waits, waits]);
-    expect(() => imageParts(template, "mine", {})).toThrow(UNUSABLE_FOLDER);
+    expect(() => imageParts(stack.toTerraform(), "mine", {})).toThrow(UNUSABLE_FOLDER);
   });
 
   it("reads a list that Windows has saved", () => {

@@ -1,8 +1,9 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
 import { listOf, resourcesOf, type Template } from "../../client/stacks/template";
 import { userDataFiles } from "../../client/stacks/user-data";
-import { UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
+import { SAVED_UPLOADS, UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
+import { metadataOf } from "../../client/stacks/resource-metadata";
 
 /** Where Packer makes an image. */
 export interface ImagePlace {
@@ -107,33 +108,31 @@ export function masterOf(template: Template): {
 
 /** The user with which Terraform logs in to the machines. */
 function sshUserOf(template: Template): string {
-  for (const { args } of resourcesOf(template, "null_resource")) {
-    for (const provisioner of listOf(args.provisioner) as Provisioner[]) {
-      const user = provisioner.file?.connection?.user;
-      if (user !== undefined) return user;
-    }
-  }
-  return "ubuntu";
+  return (
+    provisionersOf(template)
+      .flat()
+      .flatMap(({ file }) => file?.connection?.user ?? [])[0] ?? "ubuntu"
+  );
 }
 
 /** The steps with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
 function artifactUpload(template: Template): object[] {
-  const checks = resourcesOf(template, "terraform_data").map(({ args }) => args.lifecycle);
-  if (JSON.stringify(checks).includes(UNUSABLE_FOLDER)) throw new Error(UNUSABLE_FOLDER);
-  for (const { args } of resourcesOf(template, "null_resource")) {
-    const steps = listOf(args.provisioner) as Provisioner[];
-    const last = steps.findIndex((step) =>
-      step["remote-exec"]?.inline.includes(
-        "sudo mv /var/lib/cdktf-mesos/saved.new /var/lib/cdktf-mesos/saved",
-      ),
-    );
+  if ([...metadataOf(template).values()].some(({ lacksArtifacts }) => lacksArtifacts))
+    throw new Error(UNUSABLE_FOLDER);
+  for (const steps of provisionersOf(template)) {
+    const last = steps.map(({ file }) => dirname(file?.destination ?? "")).lastIndexOf(SAVED_UPLOADS);
     if (last < 0) continue;
-    return steps.slice(0, last + 1).flatMap(({ file, "remote-exec": shell }): object[] => {
+    // The next step checks the files, and moves them into place.
+    return steps.slice(0, last + 2).flatMap(({ file, "remote-exec": shell }): object[] => {
       if (file) return [{ file: { source: file.source, destination: file.destination } }];
       return shell ? [{ shell: { inline: shell.inline } }] : [];
     });
   }
   return [];
+}
+
+function provisionersOf(template: Template): Provisioner[][] {
+  return resourcesOf(template, "null_resource").map(({ args }) => listOf(args.provisioner) as Provisioner[]);
 }
 
 interface Provisioner {

@@ -4,6 +4,8 @@ import { milliseconds } from "../../client/terminal/milliseconds";
 export interface LoadResult {
   /** Response time of each answer, in milliseconds. */
   readonly latencies: readonly number[];
+  /** Number of requests, also those without an answer. */
+  readonly requests: number;
   /** Number of failed requests, by request and error. */
   readonly failures: ReadonlyMap<string, number>;
   /** Number of orders that the shop took. */
@@ -35,10 +37,9 @@ export function failedOf({ failures }: Pick<LoadResult, "failures">): number {
 
 /** Failures by cause, latencies, and the sum. */
 export function reportLines(result: LoadResult): string[] {
-  const { latencies, seconds } = result;
+  const { latencies, requests, seconds } = result;
   const sorted = [...latencies].sort((one, other) => one - other);
   const failures = [...result.failures].sort(([one], [other]) => one.localeCompare(other));
-  const requests = requestsOf(result);
   const times = PERCENTILES.map((of100) => `p${of100} ${milliseconds(percentile(sorted, of100))}`);
   return [
     ...failures.map(([what, count]) => `${count} failed: ${what}`),
@@ -55,7 +56,7 @@ export function misses(result: LoadResult, { maxErrors, maxMs }: Thresholds): st
   const sorted = [...result.latencies].sort((one, other) => one - other);
   const failed = failedOf(result);
   return [
-    ...(failed > maxErrors ? [`at most ${maxErrors} of ${requestsOf(result)} requests may fail`] : []),
+    ...(failed > maxErrors ? [`at most ${maxErrors} of ${result.requests} requests may fail`] : []),
     ...(sorted.length === 0 ? ["no request was answered"] : []),
     ...(sorted.length > 0 && failed > 0 && result.orders === 0 ? ["no order succeeded"] : []),
     ...PERCENTILES.flatMap((of100) => {
@@ -64,10 +65,4 @@ export function misses(result: LoadResult, { maxErrors, maxMs }: Thresholds): st
       return [`${of100} of 100 answers must come within ${most} ms, got ${seen.toFixed(0)} ms`];
     }),
   ];
-}
-
-/** Number of requests. Failures with an answer are among the latencies; only requests without an answer must be added. */
-function requestsOf({ latencies, failures }: LoadResult): number {
-  const unanswered = [...failures].filter(([what]) => !/ answered \d+/.test(what));
-  return latencies.length + unanswered.reduce((sum, [, count]) => sum + count, 0);
 }

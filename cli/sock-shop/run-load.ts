@@ -27,8 +27,9 @@ export async function runLoad(
 ): Promise<LoadResult> {
   const latencies: number[] = [];
   const failures = new Map<string, number>();
-  let orders = 0;
+  let [requests, orders] = [0, 0];
   const onOutcome: OnOutcome = (step, outcome, latency) => {
+    requests++;
     if (outcome.status !== undefined) latencies.push(latency);
     const trouble = troubleOf(outcome);
     if (trouble === "" && step === VISIT.at(-1)) orders++;
@@ -51,7 +52,7 @@ export async function runLoad(
   await Promise.all(customers.map((customer) => customer.shop(end.signal)));
   clearInterval(progress);
   clearTimeout(timer);
-  return { latencies, failures, orders, seconds: secondsSince() };
+  return { latencies, requests, failures, orders, seconds: secondsSince() };
 }
 
 /** The reason a request failed; empty if it did not. */

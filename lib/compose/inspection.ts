@@ -114,7 +114,10 @@ export function inspectCompose(
 function inspectionOf(plan: ApplicationPlan): Inspection {
   const { web, otherPages } = pagesOf(plan);
   const ports = portsBeside(web, plan);
-  const findings = findingsWith(web, plan);
+  // `ports` lists the closed ones.
+  const findings = findingsWith(web, plan).filter(
+    ({ level, path }) => level !== "decided" || path.at(-1) !== "ports",
+  );
   const refusals = findings.filter(({ level }) => level === "refused");
   const lines = (level: Level) =>
     findingLines(

@@ -12,6 +12,9 @@ export const CHECKSUMS = "SHA256SUMS";
 /** Name of Weave's image on machines. */
 export const WEAVE_FILE = "weave.tar.gz";
 
+/** The folder on a machine on AWS to which the files are uploaded, in the home of the SSH user. */
+export const SAVED_UPLOADS = ".cdktf-mesos/saved";
+
 /** The error of a plan whose synth has found no intact folder. */
 export const UNUSABLE_FOLDER =
   "The folder of 'artifactFolder' is missing or damaged; npx cdktf-mesos synth prints the details. " +

@@ -25,6 +25,8 @@ export interface ResourceMetadata {
   readonly keyFiles?: readonly string[];
   /** It uploads files into a volume. This folder has the manifest and the program, and is relative to the stack's folder. */
   readonly uploadFolder?: string;
+  /** It refuses every plan, because `artifactFolder` is missing or damaged. */
+  readonly lacksArtifacts?: true;
   /** It builds an image from a folder. */
   readonly image?: BuiltImage;
   /** It uploads the amendments to a master. Only those that name other tasks are listed. */

@@ -1,6 +1,5 @@
 import { withoutExecutor } from "../../../cli/commands/logs/executor-lines";
-import { mergeByTime } from "../../../cli/commands/logs/search-by-time";
-import { localTime } from "../../../client/terminal/past-time";
+import { mergeByTime } from "../../../cli/commands/logs/kept-lines";
 
 describe("kept logs", () => {
   it("of several agents are sorted by time, and lines of one moment stay in their order", () => {
@@ -11,10 +10,10 @@ describe("kept logs", () => {
     ];
 
     expect(mergeByTime(outputs)).toEqual([
-      `${localTime(1766311200)} carts-1 stdout | one`,
-      `${localTime(1766311200)} carts-2 stdout | two`,
-      `${localTime(1766311200)} carts-2 stderr |   three`,
-      `${localTime(1766311202)} carts-1 stdout | four`,
+      { time: 1766311200.1, replica: "carts-1", stream: "stdout", text: "one" },
+      { time: 1766311200.2, replica: "carts-2", stream: "stdout", text: "two" },
+      { time: 1766311200.2, replica: "carts-2", stream: "stderr", text: "  three" },
+      { time: 1766311202, replica: "carts-1", stream: "stdout", text: "four" },
     ]);
   });
 
@@ -40,7 +39,7 @@ describe("kept logs", () => {
       [mesos("Command exited with status 127 (pid: 12)"), true],
       [mesos("Shutting down"), false],
     ];
-    const dated = (some: typeof lines) => some.map(([line]) => `2025-12-21T10:00:00 ${line}`);
+    const dated = (some: typeof lines) => mergeByTime(some.map(([line]) => `1766311200 ${line}`));
 
     expect(withoutExecutor(dated(lines))).toEqual(dated(lines.filter(([, isKept]) => isKept)));
   });

@@ -128,6 +128,7 @@ describe("pickItem", () => {
 describe("the result of a load test", () => {
   const result: LoadResult = {
     latencies: [30, 10, 20, 400],
+    requests: 6,
     failures: new Map([
       ["POST /orders answered 500", 1],
       ["GET / got no answer (ECONNREFUSED)", 2],
@@ -164,7 +165,13 @@ describe("the result of a load test", () => {
   });
 
   it("fails if no request was answered", () => {
-    const nothing = { latencies: [], failures: new Map<string, number>(), orders: 0, seconds: 1 };
+    const nothing = {
+      latencies: [],
+      requests: 0,
+      failures: new Map<string, number>(),
+      orders: 0,
+      seconds: 1,
+    };
 
     expect(misses(nothing, thresholds(0, { 95: 5000 }))).toEqual(["no request was answered"]);
   });

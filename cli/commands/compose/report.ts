@@ -36,7 +36,7 @@ export function reportLines(
     [`Kept in the volume ${inspection.applicationName}-data`, data(inspection)],
     ["Secret", secrets(inspection)],
     ["Unlike in Docker (docs/reference/compose-differences.md has the reasons)", differences(inspection)],
-    ["Decided", findings.decided.filter((line) => !line.includes(" stays closed, because "))],
+    ["Decided", findings.decided],
     ["No effect", findings["no effect"]],
     ["Warnings", findings.warning],
     ["Refused", findings.refused],

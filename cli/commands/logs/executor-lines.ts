@@ -11,16 +11,16 @@ const TREE = /^(?:\[|\]|[ |\\]*-[-+]- \d+ .*)$/;
 /**
  * Removes what Mesos writes to a task's standard error at each start and stop: about 20 lines, which bury the last words of a
  * service that keeps crashing.
- *
- * @param lines like `TIME web-1 stderr | TEXT`, of any replicas
  */
-export function withoutExecutor(lines: readonly string[]): string[] {
+export function withoutExecutor<Line extends Record<"replica" | "stream" | "text", string>>(
+  lines: readonly Line[],
+): Line[] {
   const inTree = new Set<string>();
-  return lines.filter((line) => {
-    const [, replica, text] = /^\S+ (\S+) stderr \| (.*)/.exec(line) ?? [];
-    if (replica === undefined || text === undefined) return true;
-    if (inTree.has(replica) && TREE.test(text.trimEnd())) {
-      if (text.trimEnd() === "]") inTree.delete(replica);
+  return lines.filter(({ replica, stream, text: whole }) => {
+    if (stream !== "stderr") return true;
+    const text = whole.trimEnd();
+    if (inTree.has(replica) && TREE.test(text)) {
+      if (text === "]") inTree.delete(replica);
       return false;
     }
     const message = ROUTINE.exec(text)?.[1];

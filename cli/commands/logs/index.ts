@@ -13,9 +13,8 @@ import { CLUSTER_HELP } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { localTime } from "../../../client/terminal/past-time";
-import { print, warn } from "../../../client/terminal/print";
-import { withoutPrefixes } from "./prefixes";
-import { keptLines, lastOfEach } from "./search-by-time";
+import { warn } from "../../../client/terminal/print";
+import { type KeptLine, keptLines, lastOfEach } from "./kept-lines";
 
 /** Options of the `logs` command. */
 interface LogsOptions {
@@ -113,10 +112,10 @@ async function printKept(
   { since = 0, until = Math.ceil(Date.now() / 1000), logPrefix, timestamps, mentionLimit }: Printing,
 ): Promise<void> {
   const read = (names: readonly string[]) =>
-    names.length > 0 ? keptLines(cluster, names, { since, until }) : [];
+    names.length > 0 ? keptLines(cluster, names, since, until) : [];
   let names = [...new Set(typed)];
   let lines = await read(names.filter((name) => /^[a-z0-9-]+$/.test(name)));
-  const found = new Set(lines.map((line) => /^\S+ (\S+)-\d+ /.exec(line)?.[1]));
+  const found = new Set(lines.map(({ replica }) => replica.replace(/-\d+$/, "")));
   if (typed.length === 0 || typed.some((name) => !found.has(name))) {
     const [replicas, jobs] = [await declaredReplicas(cluster), await jobNames(cluster)];
     const full = typed.flatMap((name) => (found.has(name) ? name : expandedName(name, replicas, jobs)));
@@ -127,7 +126,9 @@ async function printKept(
   mentionLimit(last.length < lines.length);
   if (lines.length === 0)
     warn(`${names.join(", ")} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
-  else if (count > 0) print(logPrefix ? last.join("\n") : withoutPrefixes(last.join("\n"), timestamps));
+  const shown = ({ time, replica, stream, text }: KeptLine) =>
+    `${logPrefix || timestamps ? `${localTime(time)} ` : ""}${logPrefix ? `${replica} ${stream} | ` : ""}${text}\n`;
+  process.stdout.write(last.map(shown).join(""));
 }
 
 /** Prints the output of the last runs. For services, the records of all launchers that are not on standby come first. */

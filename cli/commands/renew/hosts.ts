@@ -4,7 +4,7 @@ import { applyShown } from "../../deploy/apply";
 import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach } from "../../../client/cluster/ssh/run";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
-import { blocksOf, listOf, resourcesOf, type Template } from "../../../client/stacks/template";
+import { provisionersIn, resourcesOf, type Template } from "../../../client/stacks/template";
 import type { Plan } from "../../../client/terraform/plan";
 
 /** A host of your own whose files or settings differ from what its stack declares. */
@@ -67,15 +67,11 @@ function difference(
 
 /** The resources that make hosts nodes, with the settings that they upload. */
 function hostSetups(template: Template): { address: string; settings: Settings }[] {
-  return resourcesOf(template, "null_resource").flatMap(({ address, args }) => {
-    const provisioners = blocksOf(args.provisioner);
-    const commands = provisioners
-      .flatMap((one) => blocksOf(one["remote-exec"]))
-      .flatMap(({ inline }) => listOf(inline));
-    if (!commands.some((command) => String(command).includes("/bin/adopt-host "))) return [];
-    const files = provisioners.flatMap(({ file }) => blocksOf(file));
-    return [{ address, settings: settingsIn(files.map(({ content }) => String(content)).join("\n")) }];
-  });
+  return resourcesOf(template, "null_resource").flatMap(({ address, args }) =>
+    provisionersIn(args, "file")
+      .map(({ content }) => ({ address, settings: settingsIn(String(content)) }))
+      .filter(({ settings }) => "HOST_ADDRESS" in settings),
+  );
 }
 
 function settingsIn(text: string): Settings {

@@ -1,5 +1,5 @@
+import { Command, Option } from "commander";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Command } from "commander";
 import { owningMachines, synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
@@ -30,6 +30,8 @@ import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 interface RenewOptions extends EditOptions {
   /** Only list which machines would be replaced or rebooted. */
   readonly dryRun?: boolean;
+  /** Prints nothing if there is nothing to do. */
+  readonly quiet?: boolean;
   /** Replace the only master of a cluster, too. */
   readonly accept?: boolean;
   /** Part of the day in which machines may be replaced or rebooted. */
@@ -55,6 +57,8 @@ export const command: Command = new Command("renew")
     "only in this part of the day, in local time, like 02:00-05:00",
     parser("two times, like 02:00-05:00", readTimeWindow),
   )
+  // for upgrade
+  .addOption(new Option("--quiet").hideHelp())
   .addOption(withEditsOption())
   .addOption(skipSynthOption())
   .addHelpText("after", CLUSTER_HELP)
@@ -84,7 +88,9 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   const waiting = await waitingMachines(deployed);
   for (const one of waiting) print(`${one.name}: needs a reboot for updates${outageOf(deployed, one)}`);
   for (const line of stack.groups.flatMap(refreshAdvice)) print(line);
-  if (todo.length + found.length + waiting.length + stack.groups.length === 0) print("nothing to do");
+  // The upgrade of earlier releases reads these words.
+  if (!options.quiet && todo.length + found.length + waiting.length + stack.groups.length === 0)
+    print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
   const replicas = await untilHealthy(project);
   await replaceAll(project, stack, todo, options);

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { relieve } from "../../../client/cluster/machines/relieve";
 import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
-import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
+import { onEach, onHost } from "../../../client/cluster/ssh/run";
 import { withOwnLogins } from "../../../client/cluster/ssh/sharing";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
@@ -17,6 +17,9 @@ export interface WaitingMachine {
 /** How long a machine may take to be a healthy node again, in seconds. */
 const REBOOT_SEC = 600;
 const POLL_MS = 2_000;
+
+/** A check in the output of `node-status --json`. A `failed` one will not pass later. */
+type Check = Readonly<Record<"name" | "outcome" | "detail", string>>;
 
 const BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
 
@@ -53,17 +56,20 @@ export function outageOf({ masters, agents }: DeployedCluster, { host }: Waiting
  * @throws Error with its last `node-status`, if that takes too long or a check has failed for good
  */
 export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMachine): Promise<void> {
-  const ask = async (command: string) => (await onEach(cluster, [host], command))[0] as RemoteRun;
-  const before = await ask(BOOT_ID);
+  const before = await onHost(cluster, host, BOOT_ID);
   if (before.status !== 0) throw new Error(`${name} cannot be reached: ${before.stderr}`);
   if (cluster.agents.includes(host)) await relieve(cluster, host);
   const command = statusAfterReboot(before.stdout.trim());
   for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
-    const answer = await withOwnLogins(() => ask(command));
-    if (answer.status === 0) return;
-    if (hasFailed(answer) || Date.now() > deadline) {
+    const { status, stdout, stderr } = await withOwnLogins(() => onHost(cluster, host, command));
+    if (status === 0) return;
+    const { checks = [] } = JSON.parse(/^\{.*\}$/m.exec(stdout)?.[0] ?? "{}") as { checks?: Check[] };
+    if (checks.some(({ outcome }) => outcome === "failed") || Date.now() > deadline) {
+      const problems = checks.flatMap((one) =>
+        one.outcome === "ok" ? [] : `${one.outcome} ${one.name} ${one.detail}`,
+      );
       throw new Error(
-        `${name} must be a healthy node within ${REBOOT_SEC} s of its reboot, got ${problems(answer)}; ` +
+        `${name} must be a healthy node within ${REBOOT_SEC} s of its reboot, got ${problems.join("; ") || `no answer: ${stderr}`}; ` +
           `see: ${COMMAND} ssh ${name}`,
       );
     }
@@ -77,16 +83,5 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
  */
 function statusAfterReboot(boot: string): string {
   const isSameBoot = `[ "$(${BOOT_ID})" = ${shellWord(boot)} ]`;
-  return `if ${isSameBoot}; then ${REBOOT}; echo 'waiting  reboot  not done yet'; exit 1; fi; sudo /opt/cdktf-mesos/bin/node-status`;
-}
-
-/** Whether a check has failed permanently. */
-function hasFailed({ stdout }: RemoteRun): boolean {
-  return /^failed /m.test(stdout);
-}
-
-/** The checks that are not ok, or why there are none. */
-function problems({ stdout, stderr }: RemoteRun): string {
-  const lines = stdout.split("\n").filter((line) => /^(waiting|failed) /.test(line));
-  return lines.map((line) => line.replace(/ +/g, " ")).join("; ") || `no answer: ${stderr}`;
+  return `if ${isSameBoot}; then ${REBOOT}; echo 'it has not rebooted' >&2; exit 1; fi; sudo /opt/cdktf-mesos/bin/node-status --json`;
 }

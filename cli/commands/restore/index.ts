@@ -9,6 +9,7 @@ import { skipSynthOption } from "../../command-line/synth-option";
 import { synthesizeOnce, type SynthOptions } from "../../../client/stacks/current-stacks";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { progress } from "../../../client/terminal/print";
+import { NotDeployed } from "../../../client/cluster/not-deployed";
 import { restoreDisk } from "./disk";
 import { printBackups, restoreFiles, undoRestore } from "./files";
 import { reportWhenHealthy, type RestoreOptions } from "./target";
@@ -98,11 +99,8 @@ async function servicesOf(cluster: DeployedCluster, volume: DeployedVolume): Pro
     return await usersOf(cluster, [volume]);
   } catch (error) {
     // A deploy would start the services without their data.
-    const advice = `if the server is new or reinstalled, run: npx ${COMMAND} recover; otherwise $&`;
-    (error as Error).message = (error as Error).message.replace(
-      "deploy the stack of the services first",
-      advice,
-    );
+    if (error instanceof NotDeployed && !cluster.migration)
+      error.message += `\nif the server is new or reinstalled, do not deploy, but run: npx ${COMMAND} recover`;
     throw error;
   }
 }

@@ -29,7 +29,7 @@ import { migrationAdvice } from "../../migration/old-commands";
 import { refuseWhileHalted } from "../../migration/old-commands-status";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { printReport, type Report, warn } from "../../../client/terminal/print";
-import { explained, launcherRemarks, machineRemarks } from "./machine-problems";
+import { explained, machineRemarks } from "./machine-problems";
 import { protectionRemarks } from "./protection";
 import { statusLines } from "./status-table";
 import { askUsage, usageLines } from "./usage";
@@ -140,7 +140,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     storageFaults(cluster, replicas),
     askRouters(cluster, replicas),
     askJobs(cluster),
-    json ? [] : machineRemarks(cluster),
+    json ? [] : machineRemarks(cluster, replicas),
     json ? [] : rebootRemarks(cluster),
   ]);
   if (json) faults.forEach((fault) => warn(fault));
@@ -150,7 +150,6 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   const remarks = [
     ...faults,
     ...machines,
-    ...launcherRemarks(replicas, machines),
     ...leftRemarks([...replicas, ...jobs]),
     ...scaleRemarks(replicas),
     ...protectionRemarks(replicas),

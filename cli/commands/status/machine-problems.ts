@@ -20,14 +20,23 @@ const ASK =
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   `done; sudo sh -c 'df -P ${FOLDERS}; df -Pi ${FOLDERS} | sed "s/^/inodes /"'`;
 
+const LAUNCHER_DOWN =
+  "the launcher does not run on the first master that answers, and no task starts while that master leads; " +
+  "to see why, run there: sudo journalctl -n 50 -u mesos-launcher";
+
 /**
  * Remarks of `status` on machines: masters that do not answer, full disks, units that do not run, agents that are behind, and damaged files.
  *
- * @param isOutage whether they follow an error, which names the silent masters, instead of the tables
+ * @param replicas absent if the remarks follow an error, which names the silent masters, instead of the tables
  */
-export async function machineRemarks(cluster: DeployedCluster, isOutage = false): Promise<string[]> {
+export async function machineRemarks(
+  cluster: DeployedCluster,
+  replicas?: readonly ReplicaStatus[],
+): Promise<string[]> {
+  const isOutage = replicas === undefined;
+  const ofLauncher = replicas?.some((one) => one.launcher_down) ? [LAUNCHER_DOWN] : [];
   // we know nothing about machines that a program describes in its own outputs
-  if (cluster.name === undefined) return [];
+  if (cluster.name === undefined) return ofLauncher;
   const names = nodeNames(cluster);
   const { masters, agents, volumes = [] } = cluster;
   const hosts = [...masters, ...agents.slice(0, ASKED_AGENTS), ...volumes.map(({ host }) => host)];
@@ -35,7 +44,7 @@ export async function machineRemarks(cluster: DeployedCluster, isOutage = false)
     onEach(cluster, [...new Set(hosts)], ASK),
     mastersOf(cluster).each("faults", {}),
   ]);
-  return runs.flatMap((run) => {
+  const remarks = runs.flatMap((run) => {
     const name = names.get(run.host) ?? run.host;
     if (run.status === SSH_COULD_NOT_CONNECT)
       // Mesos reports lost agents
@@ -46,31 +55,21 @@ export async function machineRemarks(cluster: DeployedCluster, isOutage = false)
       : volumes.filter(({ disk }) => disk !== undefined).map(({ folder }) => folder);
     return [
       ...diskRemarks(name, run, covered),
-      ...unitRemarks(name, run),
+      ...unitRemarks(name, downUnits(run)),
       ...faults.filter(({ host }) => host === run.host).flatMap((answer) => faultRemarks(name, answer)),
     ];
   });
+  return runs.some((run) => downUnits(run).includes("mesos-launcher"))
+    ? remarks
+    : [...remarks, ...ofLauncher];
 }
 
 /** Adds the problems of the machines to an error of `status`, as they may be its cause. */
 export async function explained(cluster: DeployedCluster, error: Error): Promise<Error> {
-  const remarks = await machineRemarks(cluster, true).catch((): string[] => []);
+  const remarks = await machineRemarks(cluster).catch((): string[] => []);
   if (remarks.length === 0) return error;
   const rescue = cluster.volumes ? ["the commands backup and cp can still copy the data of volumes"] : [];
   return new Error([error.message, ...remarks, ...rescue].join("\n"), { cause: error });
-}
-
-/** A remark if the launcher is down on the master that answered, unless the remarks on machines already report that. */
-export function launcherRemarks(replicas: readonly ReplicaStatus[], onMachines: readonly string[]): string[] {
-  if (
-    !replicas.some((replica) => replica.launcher_down) ||
-    onMachines.some((one) => one.includes("mesos-launcher"))
-  )
-    return [];
-  return [
-    "the launcher does not run on the first master that answers, and no task starts while that master leads; " +
-      "to see why, run there: sudo journalctl -n 50 -u mesos-launcher",
-  ];
 }
 
 function silentMaster(name: string, { stderr }: RemoteRun, masters: number): string {
@@ -78,8 +77,11 @@ function silentMaster(name: string, { stderr }: RemoteRun, masters: number): str
   return `${name} cannot be reached, and ${needed}; start or replace it\n  ${stderr.split("\n").at(-1)}`;
 }
 
-function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
-  const units = [...stdout.matchAll(/^down (\S+)$/gm)].map(([, unit]) => unit);
+function downUnits({ stdout }: RemoteRun): string[] {
+  return stdout.match(/(?<=^down )\S+$/gm) ?? [];
+}
+
+function unitRemarks(name: string, units: readonly string[]): string[] {
   if (units.length === 0) return [];
   const log = `npx ${COMMAND} ssh ${name} -- sudo journalctl -n 50 -u ${units.join(" -u ")}`;
   return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];

@@ -16,8 +16,10 @@ export async function remainingLines(installation: Installation, signal: AbortSi
     const args = ["renew", ...(own.length > 1 ? ["--stack", stack, "--cluster", name] : [])];
     const renew = `npx cdktf-mesos ${args.map(shellWord).join(" ")}`;
     try {
-      const found = (await runStep(project, [programOf(installation), ...args, "--dry-run"], signal)).trim();
-      if (found !== "nothing to do")
+      const found = (
+        await runStep(project, [programOf(installation), ...args, "--dry-run", "--quiet"], signal)
+      ).trim();
+      if (found !== "")
         lines.push(`Renew the machines of ${name} with ${renew}:`, found.replace(/^/gm, "  "));
     } catch {
       lines.push(`The machines of ${name} could not be checked; run ${renew} --dry-run.`);

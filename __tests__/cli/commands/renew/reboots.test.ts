@@ -2,14 +2,13 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { onEach } from "../../../../client/cluster/ssh/run";
-import { PRIVATE_ADDRESS } from "../../../../client/cluster/nodes";
+import { onEach, onHost } from "../../../../client/cluster/ssh/run";
 import { reboot } from "../../../../cli/commands/renew/reboots";
 import { answerRequests } from "../../../support/fake-launcher";
 import { temporaryDirectory } from "../../../simulation/rehearsal/support";
 
 // no connections, and no pauses
-jest.mock("../../../../client/cluster/ssh/run", () => ({ onEach: jest.fn() }));
+jest.mock("../../../../client/cluster/ssh/run", () => ({ onEach: jest.fn(), onHost: jest.fn() }));
 jest.mock("../../../../client/cluster/launcher/sessions");
 jest.mock("node:timers/promises", () => ({ setTimeout: jest.fn() }));
 
@@ -31,6 +30,12 @@ const file = (name: string) => join(directory, name);
 const program = (name: string, text: string) =>
   writeFileSync(file(name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
 
+/** Makes `node-status` fail with these checks. */
+function reporting(...rows: [outcome: string, name: string, detail: string][]): void {
+  const checks = rows.map(([outcome, name, detail]) => ({ name, outcome, detail }));
+  program("node-status", `[[ $1 == --json ]] && echo '${JSON.stringify({ checks })}'; exit 1`);
+}
+
 /** Runs a command with the programs and files of this folder alone: the host's own systemctl cannot be found. */
 function run(command: string) {
   const moved = command
@@ -51,7 +56,7 @@ beforeAll(() => {
 beforeEach(() => {
   writeFileSync(file("boot_id"), "first\n");
   writeFileSync(file("requests"), "");
-  jest.mocked(onEach).mockImplementation((_cluster, _hosts, command) => Promise.resolve([run(command)]));
+  jest.mocked(onHost).mockImplementation((_cluster, _host, command) => Promise.resolve(run(command)));
 });
 afterEach(() => jest.restoreAllMocks());
 afterAll(remove);
@@ -61,10 +66,8 @@ describe("the reboot of a machine", () => {
     program("node-status", `[[ -e ${file("seen")} ]] || { : >${file("seen")}; exit 1; }`);
     let asked = 0;
     jest
-      .mocked(onEach)
-      .mockImplementation((_cluster, _hosts, command) =>
-        Promise.resolve([++asked === 2 ? LOST : run(command)]),
-      );
+      .mocked(onHost)
+      .mockImplementation((_cluster, _host, command) => Promise.resolve(++asked === 2 ? LOST : run(command)));
 
     await reboot(CLUSTER, MACHINE);
 
@@ -72,12 +75,9 @@ describe("the reboot of a machine", () => {
   });
 
   it("begins on an agent with the move of its tasks, by the address at which Mesos knows it", async () => {
-    jest
-      .mocked(onEach)
-      .mockImplementation((_cluster, _hosts, command) =>
-        Promise.resolve([{ ...LOST, status: 0, stdout: command === PRIVATE_ADDRESS ? "10.0.1.7\n" : "" }]),
-      );
+    jest.mocked(onHost).mockImplementation(() => Promise.resolve({ ...LOST, status: 0 }));
 
+    jest.mocked(onEach).mockResolvedValue([{ ...LOST, status: 0, stdout: "10.0.1.7\n" }]);
     const answer = jest.fn();
     answerRequests(answer);
 
@@ -87,9 +87,10 @@ describe("the reboot of a machine", () => {
   });
 
   it("fails at once if a check has failed for good, and names all that are not ok", async () => {
-    program(
-      "node-status",
-      "printf '%-8s %-15s %s\\n' ok weave fine failed ensemble 'another quorum' waiting mesos-master inactive; exit 1",
+    reporting(
+      ["ok", "weave", "fine"],
+      ["failed", "ensemble", "another quorum"],
+      ["waiting", "mesos-master", "inactive"],
     );
 
     await expect(reboot(CLUSTER, MACHINE)).rejects.toThrow(
@@ -99,7 +100,7 @@ describe("the reboot of a machine", () => {
   });
 
   it("fails after 10 minutes with the machine's last status, or that it does not answer", async () => {
-    program("node-status", "echo 'waiting  weave  inactive'; exit 1");
+    reporting(["waiting", "weave", "inactive"]);
     let now = 0;
     jest.spyOn(Date, "now").mockImplementation(() => (now += 250_000));
 
@@ -107,9 +108,9 @@ describe("the reboot of a machine", () => {
 
     writeFileSync(file("boot_id"), "first\n");
     jest
-      .mocked(onEach)
-      .mockImplementation((_cluster, _hosts, command) =>
-        Promise.resolve([command.startsWith("cat ") ? run(command) : LOST]),
+      .mocked(onHost)
+      .mockImplementation((_cluster, _host, command) =>
+        Promise.resolve(command.startsWith("cat ") ? run(command) : LOST),
       );
     await expect(reboot(CLUSTER, MACHINE)).rejects.toThrow("got no answer: connection refused; see");
   });

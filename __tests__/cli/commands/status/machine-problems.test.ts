@@ -4,7 +4,7 @@ import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { onEach, type RemoteRun } from "../../../../client/cluster/ssh/run";
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
-import { explained, launcherRemarks, machineRemarks } from "../../../../cli/commands/status/machine-problems";
+import { explained, machineRemarks } from "../../../../cli/commands/status/machine-problems";
 import { answerRequests } from "../../../support/fake-launcher";
 
 jest.mock("../../../../client/cluster/launcher/sessions");
@@ -21,6 +21,7 @@ function df(used: number, folder = "/"): string {
 function remarks(
   runs: Record<string, Partial<RemoteRun & MasterFaults>>,
   cluster = CLUSTER,
+  replicas: ReplicaStatus[] = [],
 ): Promise<string[]> {
   answerRequests((_request, _params, host) => ({ damaged: [], behind: [], ...runs[host] }));
   jest
@@ -28,7 +29,7 @@ function remarks(
     .mockImplementation((_, hosts) =>
       Promise.resolve(hosts.map((host) => ({ host, status: 0, stdout: df(899), stderr: "", ...runs[host] }))),
     );
-  return machineRemarks(cluster);
+  return machineRemarks(cluster, replicas);
 }
 
 beforeEach(() => jest.resetAllMocks());
@@ -89,7 +90,7 @@ describe("the remarks of status on machines", () => {
       Promise.reject(new LauncherError(host, "failed", "it is damaged")),
     );
 
-    expect(await machineRemarks({ ...CLUSTER, masters: ["m1"] })).toEqual(["master-1: it is damaged"]);
+    expect(await machineRemarks({ ...CLUSTER, masters: ["m1"] }, [])).toEqual(["master-1: it is damaged"]);
   });
 
   it("name each full disk once, also if df misses a folder", async () => {
@@ -147,10 +148,8 @@ describe("the remarks of status on machines", () => {
 
 it("status says once that the launcher does not run", async () => {
   const down = [{ launcher_down: true }] as ReplicaStatus[];
-  const onMachines = await remarks({ m1: { stdout: "down mesos-launcher\n" } });
+  const onMachines = await remarks({ m1: { stdout: "down mesos-launcher\n" } }, CLUSTER, down);
 
   expect(onMachines).toEqual([expect.stringContaining("master-1 does not run mesos-launcher")]);
-  expect(launcherRemarks(down, onMachines)).toEqual([]);
-  expect(launcherRemarks(down, [])).toEqual([expect.stringContaining("the launcher does not run")]);
-  expect(launcherRemarks([{}] as ReplicaStatus[], [])).toEqual([]);
+  expect(await remarks({}, CLUSTER, down)).toEqual([expect.stringContaining("the launcher does not run")]);
 });

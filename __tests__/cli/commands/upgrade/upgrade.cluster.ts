@@ -98,7 +98,7 @@ describe("a project with both packages in vendor/", () => {
     expect(upgrade(["../source", "--var", "a=b"])).toEqual({
       status: 0,
       output: expect.stringMatching(
-        /- change of new\n.*new deploy --auto-approve --var=a=b\n.*new renew --dry-run\n/s,
+        /- change of new\n.*new deploy --auto-approve --var=a=b\n.*new renew --dry-run --quiet\n/s,
       ),
     });
     expect(JSON.parse(read("blog/package.json"))).toEqual({

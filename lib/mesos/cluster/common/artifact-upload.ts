@@ -5,6 +5,7 @@ import { Annotations, type FileProvisioner, type RemoteExecProvisioner } from "c
 import type { Construct } from "constructs";
 import {
   folderPath,
+  SAVED_UPLOADS,
   type SavedFile,
   storedName,
   UNUSABLE_FOLDER,
@@ -15,6 +16,7 @@ import { shellWord } from "../../../contracts/shell-word";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { UPLOADS } from "../../ssh/connection";
+import { withMetadata } from "../../../private/with-metadata";
 
 type Provisioner = FileProvisioner | RemoteExecProvisioner;
 
@@ -60,6 +62,7 @@ function refusePlans(check: TerraformData): void {
   // A condition must refer to something.
   const never = { condition: '${terraform.workspace == ""}', errorMessage: UNUSABLE_FOLDER };
   check.lifecycle = { ...others, precondition: [...precondition, never] };
+  withMetadata(check, () => ({ lacksArtifacts: true }));
 }
 
 /**
@@ -91,16 +94,15 @@ export function uploadArtifacts(
 /** Provisioners that give the files to a booting machine on AWS, wait for its boot with the given one, and remove them. */
 export function bootWithArtifacts(files: readonly SavedArtifact[], awaitBoot: Provisioner): Provisioner[] {
   if (files.length === 0) return [awaitBoot];
-  const folder = `${UPLOADS}/saved`;
   // /home may be another disk, so only the second move is atomic.
   const handOver = [
     `sudo rm -rf ${AWAITED} ${AWAITED}.new`,
     `sudo install -d ${AWAITED}.new`,
-    `sudo mv ${folder}/* ${AWAITED}.new`,
+    `sudo mv ${SAVED_UPLOADS}/* ${AWAITED}.new`,
     `sudo mv ${AWAITED}.new ${AWAITED}`,
-    `rmdir ${folder}`,
+    `rmdir ${SAVED_UPLOADS}`,
   ];
-  return [...uploadArtifacts(files, folder, ...handOver), awaitBoot, run(`sudo rm -r ${AWAITED}`)];
+  return [...uploadArtifacts(files, SAVED_UPLOADS, ...handOver), awaitBoot, run(`sudo rm -r ${AWAITED}`)];
 }
 
 function run(...commands: string[]): Provisioner {

@@ -1,27 +1,30 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { localTime } from "../../../client/terminal/past-time";
 import { warn } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { withoutExecutor } from "./executor-lines";
 
-/** A part of the past, in seconds since 1970. */
-export interface Period {
-  readonly since: number;
-  readonly until: number;
+/** A line that an agent has kept. */
+export interface KeptLine {
+  /** In seconds since 1970. */
+  readonly time: number;
+  readonly replica: string;
+  readonly stream: string;
+  readonly text: string;
 }
 
 /**
- * The lines that all replicas of these services wrote in a period, also those that have ended, in the order of time.
+ * The lines that all replicas of these services wrote between two times, also those that have ended, in the order of time.
  *
  * @throws Error if no agent has kept logs
  */
 export async function keptLines(
   cluster: DeployedCluster,
   services: readonly string[],
-  { since, until }: Period,
-): Promise<string[]> {
+  since: number,
+  until: number,
+): Promise<KeptLine[]> {
   if (since >= until) throw new Error("--since must be before --until, and not in the future");
   const commands = services.map(
     (name) => `sudo /opt/cdktf-mesos/bin/kept-logs ${shellWord(name)} ${since} ${until}`,
@@ -34,10 +37,9 @@ export async function keptLines(
 }
 
 /** The last of these lines, so many of each replica. */
-export function lastOfEach(lines: readonly string[], count: number): string[] {
+export function lastOfEach(lines: readonly KeptLine[], count: number): KeptLine[] {
   const counts = new Map<string, number>();
-  const isKept = (line: string) => {
-    const replica = line.split(" ", 2)[1] ?? "";
+  const isKept = ({ replica }: KeptLine) => {
     const later = counts.get(replica) ?? 0;
     counts.set(replica, later + 1);
     return later < count;
@@ -50,11 +52,10 @@ function reason({ host, stderr }: RemoteRun): string {
   return `${host} keeps no logs, because ${COMMAND} has not set it up`;
 }
 
-/** Sorts the lines of several machines by the time at their beginning, and writes that as local time. */
-export function mergeByTime(outputs: readonly string[]): string[] {
+/** The lines in the outputs of `kept-logs` on several machines, in the order of time. */
+export function mergeByTime(outputs: readonly string[]): KeptLine[] {
   return outputs
-    .flatMap((output) => output.split("\n").filter((line) => line !== ""))
-    .map((line) => ({ time: Number.parseFloat(line), text: line.slice(line.indexOf(" ")) }))
-    .sort((a, b) => a.time - b.time)
-    .map(({ time, text }) => `${localTime(time)}${text}`);
+    .flatMap((output) => [...output.matchAll(/(\S+) (\S+) (std\w+) \| ?([^\n]*)/g)])
+    .map(([, time, replica = "", stream = "", text = ""]) => ({ time: Number(time), replica, stream, text }))
+    .sort((a, b) => a.time - b.time);
 }
