@@ -6,13 +6,16 @@ import type { Change } from "../summary/changes";
 
 /** A copy of a stack whose records refuse nothing, or undefined if none of them would. */
 export function withoutRefusals(whole: Template): Template | undefined {
-  const template = structuredClone(whole);
-  const metadata = metadataOf(template);
-  const refusing = allResourcesOf(template).filter(
-    ({ address, args }) => args.lifecycle && (isDataRecord(args.input) || metadata.get(address)?.variablesOf),
-  );
-  for (const { args } of refusing) Reflect.deleteProperty(args, "lifecycle");
-  return refusing.length > 0 ? template : undefined;
+  const metadata = metadataOf(whole);
+  const refusing = (template: Template) =>
+    allResourcesOf(template).filter(
+      ({ address, args }) =>
+        args.lifecycle && (isDataRecord(args.input) || metadata.get(address)?.variablesOf),
+    );
+  if (refusing(whole).length === 0) return undefined;
+  const copy = structuredClone(whole);
+  for (const { args } of refusing(copy)) Reflect.deleteProperty(args, "lifecycle");
+  return copy;
 }
 
 /**

@@ -2,7 +2,7 @@ import { nameOf } from "../../mesos/ssh/mesos-host";
 import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import type { HostSettings, JumpHost } from "./context-objects";
 import { OTHER_KEYS, readKey } from "./read-settings";
-import { type ContextName, envName, SCHEMA } from "./schema";
+import { type ContextName, defaultOf, envName, SCHEMA } from "./schema";
 import type { Settings } from "./settings";
 
 /**
@@ -30,7 +30,7 @@ export function settingsWithHosts(settings: Settings, hosts: HostSettings | unde
   return {
     ...settings,
     onOwnHosts: true,
-    tls: settings.tls && settings.given?.includes("tls") === true,
+    tls: settings.given?.includes("tls") ? settings.tls : (defaultOf("tls", { onOwnHosts: true }) as boolean),
     volumeHost: hosts.volumeHost ?? agents.map(nameOf)[0],
     ...(agents.some((agent) => hosts.masters.includes(agent)) && { hasCombinedHost: true }),
     ownMasters: { masters: hosts.masters, bastion: hosts.bastion },

@@ -1,5 +1,7 @@
 /** Tells the data in a volume from the files that any start of a program may write. */
 
+const OUR_RECORDS = /^\.(?:filled|image-files|group-only|cdktf-mesos.*)$/;
+
 /** Logs, locks and sockets, and our own records. A name of digits with `.log` is data: LevelDB and Kafka keep theirs so. */
 const NO_DATA = [
   /^(?!\d+\.log$).+\.(?:log|err)(?:[.-]\d[\d-]*)?(?:\.gz)?$/,
@@ -7,7 +9,7 @@ const NO_DATA = [
   /^(?:.*[.-])?(?:lock|lck|pid|sock)$/i,
   // SQLite's index of its log
   /-shm$/,
-  /^\.(?:filled|image-files|group-only|cdktf-mesos.*)$/,
+  OUR_RECORDS,
 ];
 
 export function isDataFile(name: string, bytes: number): boolean {
@@ -17,5 +19,5 @@ export function isDataFile(name: string, bytes: number): boolean {
 }
 
 export function isDataFolder(name: string): boolean {
-  return !/^\.(?:filled|image-files|cdktf-mesos.*)$/.test(name);
+  return !OUR_RECORDS.test(name);
 }
