@@ -13,14 +13,37 @@ const specOf = (props: Props) => serviceSpec(testTask(props));
 const triggersOf = (props: Props) => specTriggers(testStack(), specOf(props));
 const variable = () => new TerraformVariable(testStack(), "a", {}).stringValue;
 
-test("the state has the image, the replicas and plain settings as they are", () => {
-  const props = { image: "nginx:1.28", replicas: 3, environment: { LOG: "debug" }, args: ["-v"] };
+test("the state has the image, the replicas and the names of variables as they are", () => {
+  const props = { image: "nginx:1.28", replicas: 3 };
 
-  expect(JSON.parse(triggersOf(props).spec ?? "")).toMatchObject(props);
+  expect(JSON.parse(triggersOf({ ...props, environment: { LOG: "debug" } }).spec ?? "")).toMatchObject({
+    ...props,
+    environment: { LOG: "(hidden)" },
+  });
+});
+
+test("no text can be guessed without all others", () => {
+  const recordOf = (A: string, B: string) => JSON.parse(triggersOf({ environment: { A, B } }).spec ?? "");
+  const records = [recordOf("a", "b"), recordOf("a", "c"), recordOf("c", "b"), recordOf("b", "a")];
+
+  expect(new Set(records.map(({ textsHash }) => textsHash)).size).toBe(4);
+  for (const record of records)
+    expect(record).toEqual({ ...records[0], textsHash: expect.stringMatching(/^[0-9a-f]{6}$/) });
+});
+
+test("the texts of routes are no part of the version", () => {
+  const [one, other] = ["/a", "/b"].map((path) =>
+    JSON.parse(triggersOf({ routes: [{ port: 80, path }] }).spec ?? ""),
+  );
+
+  expect({ ...one, routing: undefined }).toEqual({ ...other, routing: undefined });
 });
 
 test.each<[string, (text: string) => Props]>([
   ["a variable", (text) => ({ environment: { DB_PASSWORD: text } })],
+  ["a variable with any name", (text) => ({ environment: { DB: text } })],
+  ["the path of a route", (text) => ({ routes: [{ port: 80, path: `/${text}` }] })],
+  ["a redirect", (text) => ({ routes: [{ redirectTo: `https://example.com/${text}` }] })],
   ["a URL", (text) => ({ environment: { DB: `db://me:${text}@db` } })],
   ["a label", (text) => ({ labels: { token: text } })],
   ["an argument", (text) => ({ args: ["--requirepass", text] })],
@@ -30,7 +53,7 @@ test.each<[string, (text: string) => Props]>([
   ["a check", (text) => ({ healthCheck: HealthCheck.exec(["ping", "-a", text]) })],
   ["the path of a check", (text) => ({ healthCheck: HealthCheck.http(80, `/?key=${text}`) })],
   ["a header", (text) => ({ routes: [{ port: 80, requestHeaders: { Authorization: text } }] })],
-])("the state has only a hash of %s that looks like a password", (_, props) => {
+])("the state has only a hash of %s", (_, props) => {
   const [one, other] = ["sesame", "simsim"].map((text) => triggersOf(props(text)).spec);
 
   expect(one).not.toContain("sesame");

@@ -22,5 +22,11 @@ export function withValues(json: string, valueOf: (trigger: string) => string): 
   );
 }
 
-/** Begins the hash that the state has in place of a text that may be a password. */
-export const HIDDEN_MARK = "(hidden ";
+/** Takes the place of each text that may be a password, such as the value of a variable or a command. */
+export const HIDDEN = "(hidden)";
+
+/** The record of a version, and that of its routes, has this if it hides any text. */
+export interface HiddenTexts {
+  /** One `shortHash` of them all. With a hash for each, an attacker could guess one at a time. */
+  readonly textsHash?: string;
+}

@@ -1,10 +1,10 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { WORD_PREFIX } from "../../../lib/contracts/definition-format";
-import { HIDDEN_MARK } from "../../../lib/contracts/spec-record";
+import { HIDDEN } from "../../../lib/contracts/spec-record";
 import { UNKNOWN } from "./specs";
 import { exposureText, opensToEveryone } from "./exposure";
 import { isPlainText } from "../../../lib/contracts/plain-text";
-import { SECRET_VALUES, type Settings } from "./settings";
+import { HIDDEN_TEXTS, SECRET_VALUES, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */
 export interface Redaction {
@@ -23,6 +23,12 @@ export interface Differences {
 
 type Setting = NonNullable<ReturnType<Settings["get"]>>;
 
+/** The properties that each hash covers. */
+const HASHED = new Map([
+  [SECRET_VALUES, /^secrets(?:\.|Version)/],
+  [HIDDEN_TEXTS, /^(?:environment\.|labels\.|(?:shellCommand|command|args|healthCheck|secretsVersion)$)/],
+]);
+
 /** Number of characters of a text that are shown. */
 const WIDTH = 60;
 
@@ -40,10 +46,9 @@ export function differences(before: Settings, after: Settings, redaction: Redact
     const [from, to] = [before.get(name)?.value, after.get(name)?.value];
     return from !== undefined && to?.includes(UNKNOWN) && !opensToEveryone(name, from, to);
   };
-  // The hash of the values also changes with each secret that comes or goes.
+  // A hash of several values also changes with each one that comes or goes.
   const isImplied = (name: string) =>
-    name === SECRET_VALUES &&
-    names.some((other) => /^secrets(?:\.|Version)/.test(other) && before.has(other) !== after.has(other));
+    names.some((other) => HASHED.get(name)?.test(other) && before.has(other) !== after.has(other));
   return {
     certain: names
       .filter((name) => !isUncertain(name) && !isImplied(name))
@@ -66,7 +71,7 @@ function worded(
   const mayShow = ({ kind, value }: Setting) => {
     if (kind === "number") return true;
     if (kind === "hidden" || kind === "member" || isSensitive(value)) return false;
-    if (value.includes(UNKNOWN) || value.includes(HIDDEN_MARK)) return false;
+    if (value.includes(UNKNOWN) || value.includes(HIDDEN)) return false;
     return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));

@@ -65,7 +65,9 @@ function effectOf(service: Task, tasks: Tasks): Effect | undefined {
   const deployed = declarations ? declarations.get(name)?.routes : recorded;
   if (deployed === undefined) return spec.routing && { action: "add" };
   const redaction = { sensitive: tasks.sensitive, knowsOld: false };
-  const { certain } = differences(routeSettings(deployed), routeSettings(spec.routing ?? {}), redaction);
+  // The state hides paths, so both sides must.
+  const declared = declarations ? spec.routing : recordedSpecs(resource)[1]?.routing;
+  const { certain } = differences(routeSettings(deployed), routeSettings(declared ?? {}), redaction);
   const detail = certain.join(", ");
   if (spec.routing === undefined) return { action: "remove", detail };
   return detail !== "" || (recorded && hasOtherRouting(service)) ? { action: "change", detail } : undefined;

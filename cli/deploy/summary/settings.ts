@@ -17,6 +17,7 @@ import {
   type TaskVersion,
   type VolumeSpec,
 } from "../../../lib/contracts/task-spec";
+import { HIDDEN, type HiddenTexts } from "../../../lib/contracts/spec-record";
 
 export type { Routes };
 
@@ -38,6 +39,9 @@ type Entry = readonly [name: string, kind: Kind, value: string | number | undefi
 /** Stands for the values of a task's secrets, and of the variables of a Compose service. They share one hash, so a plan cannot tell which has changed. */
 export const SECRET_VALUES = "the value of a variable or a secret";
 
+/** Stands for the texts that the state hides. They share one hash too. */
+export const HIDDEN_TEXTS = "a variable, a label, a command or a check";
+
 /** Stands for the settings with which the container of a Compose service behaves as in Docker. */
 const CONTAINER = "Docker-like container";
 
@@ -45,7 +49,7 @@ const CONTAINER = "Docker-like container";
 const INITS: Readonly<Record<Init, string>> = { follows: "default", stays: "true", none: "false" };
 
 /** The settings whose change restarts a task. A field that is not named here appears under its own name. */
-export function settingsOf(spec: TaskVersion): Settings {
+export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): Settings {
   const { image, volumes = [], shellCommand, command, args, environment, secrets, ...second } = spec;
   const { secretsVersion, secretsHash, terraformSecretsHash, labels, uploads, follows, ...third } = second;
   const { served, aliases, healthCheck, restart, job, container = {}, ...others } = third;
@@ -78,6 +82,7 @@ export function settingsOf(spec: TaskVersion): Settings {
     ["uploaded files", "hidden", uploads],
     ...each(follows, (key, hash) => [`${key} (restartWith)`, "hidden", hash]),
     ["secretsVersion", "hidden", secretsVersion],
+    [HIDDEN_TEXTS, "hidden", textsHash],
     [SECRET_VALUES, "hidden", [secretsHash, terraformSecretsHash].join("") || undefined],
     ["routed ports", "number", served && [served.http, published].flat().join(" ")],
     ["routed ports: drainSec", "number", served?.drainSec],
@@ -105,8 +110,9 @@ function fieldEntries(fields: object, prefix = ""): Entry[] {
 /** The properties of routes and published ports. */
 export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
   return settings([
-    ...routes.flatMap((route): Entry[] => {
-      const title = `${route.host ?? "*"}${route.path ?? ""}`;
+    ...routes.flatMap((route, index): Entry[] => {
+      const path = route.path === HIDDEN ? ` (route ${index + 1})` : route.path;
+      const title = `${route.host ?? "*"}${path ?? ""}`;
       return [
         member(title),
         [`${title}: port`, "number", route.port],

@@ -137,9 +137,11 @@ test("a service restarts if its state has no spec, as in an earlier format", () 
   expect(services(old, undefined)).toEqual(["stop web"]);
 });
 
-test("the state names a changed text that it hides", () => {
+test("the state shows that a text has changed, but not which", () => {
   const login = (PASSWORD: string) => web({ environment: { PASSWORD } });
-  expect(services(login("a"), login("b"))).toEqual(["restart web: changes environment.PASSWORD; rolling"]);
+  expect(services(login("a"), login("b"))).toEqual([
+    "restart web: changes a variable, a label, a command or a check; rolling",
+  ]);
 });
 
 test("a service whose deploy has failed may restart", () => {

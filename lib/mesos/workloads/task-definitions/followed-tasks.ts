@@ -6,11 +6,11 @@ import { ValidationError } from "../../../errors";
 import { sha256 } from "../../../private/hash";
 import { awaitedBy } from "../task-properties/task-link";
 import type { CompleteTask } from "../task-properties/task-rules";
-import { markedSpec } from "./spec-record";
+import { recordedSpec } from "./spec-record";
 
 /** Carries out `restartWith`. A task has the version of each one that it follows in its spec, which so changes with theirs. */
 export class FollowedTasks {
-  private readonly declared = new Map<string, { readonly spec: TaskSpec; readonly resource: NullResource }>();
+  private readonly declared = new Map<string, () => string>();
 
   /**
    * Registers a task or a job that others may follow, in whatever order they are declared.
@@ -18,7 +18,8 @@ export class FollowedTasks {
    * @param resource has the Terraform values of its spec as triggers
    */
   public add(spec: TaskSpec, resource: NullResource): void {
-    this.declared.set(spec.name, { spec, resource });
+    let hash: string | undefined;
+    this.declared.set(spec.name, () => (hash ??= hashOf(spec, resource)));
   }
 
   /**
@@ -35,20 +36,18 @@ export class FollowedTasks {
           `'restartWith' must name tasks or jobs that this one starts after, got ${JSON.stringify(name)}; ` +
             "add it to 'startAfterTasks' or 'startAfterJobs'",
         );
-      return [name, Lazy.stringValue({ produce: () => this.hashOf(name) })] as const;
+      // The check of links reports a name that is not declared.
+      return [name, Lazy.stringValue({ produce: () => this.declared.get(name)?.() ?? "" })] as const;
     });
     return { ...task, follows: follows.length > 0 ? Object.fromEntries(follows) : undefined };
   }
+}
 
-  /** It refers to triggers, because the expressions themselves would grow with each task in a chain. */
-  private hashOf(name: string): string {
-    const { spec, resource } = this.declared.get(name) ?? {};
-    // The check of links reports a name that is not declared.
-    if (spec === undefined || resource === undefined) return "";
-    const { json, values } = markedSpec(versionOf(spec));
-    const triggers = Object.keys(values).map((trigger) =>
-      resource.getStringAttribute(`triggers["${trigger}"]`),
-    );
-    return Fn.sha256(Fn.jsonencode([sha256(json), ...triggers]));
-  }
+/** It refers to triggers, because the expressions themselves would grow with each task in a chain. */
+function hashOf(spec: TaskSpec, resource: NullResource): string {
+  const { json, values } = recordedSpec(versionOf(spec));
+  const triggers = Object.keys(values).map((trigger) =>
+    resource.getStringAttribute(`triggers["${trigger}"]`),
+  );
+  return Fn.sha256(Fn.jsonencode([sha256(json), ...triggers]));
 }

@@ -59,7 +59,7 @@ export interface ContainerOptions
   /**
    * Environment variables of the task.
    *
-   * The Terraform configuration contains them, and the state contains Terraform values and plain words among them.
+   * The Terraform configuration contains them, and the state contains the Terraform values among them.
    * Put secrets into `secrets`.
    *
    * @default - those of the image
