@@ -519,11 +519,9 @@ describe("MesosTask with secrets", () => {
   }
 
   it("sends them in a step of their own, before the definition", () => {
-    const parts = ["0, 100000", "100000, -1"].map(
-      (part) => `\${sensitive(substr(${exactSecret("var.password")}, ${part}))}`,
-    );
-
-    expect(stepInput(secret(), "send-secrets")?.secrets).toEqual({ PASSWORD: parts });
+    expect(stepInput(secret(), "send-secrets")?.secrets).toEqual({
+      PASSWORD: `\${sensitive(${exactSecret("var.password")})}`,
+    });
     expect(startOf(secret())?.hasHeldSecrets).toBe(true);
     expect(definitionsOf(secret())).toContain('{"name":"PASSWORD","type":"SECRET"}');
     expect(JSON.stringify(secret().provisioner.at(-1))).not.toContain("var.password");

@@ -1,8 +1,9 @@
+import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Fn, LocalBackend, type LocalExecProvisioner, TerraformResource, TerraformStack } from "cdktf";
-import { MesosTask, TaskSecret } from "../../lib";
+import { MesosTask, TaskFile, TaskSecret } from "../../lib";
 import type { StepInputs } from "../../lib/contracts/step-inputs";
 import { stepIn } from "../../lib/contracts/step-format";
 import { readStack } from "../../client/stacks/stack-files";
@@ -19,7 +20,7 @@ import {
 const DECOMPOSED = "gru\u0308n";
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
-describeTerraform("a secret with decomposed letters", () => {
+describeTerraform("a secret from Terraform", () => {
   let project: TerraformProject;
 
   beforeAll(async () => {
@@ -27,30 +28,93 @@ describeTerraform("a secret with decomposed letters", () => {
   });
   afterAll(() => project.close());
 
-  /** A task whose first step, which sends secrets, writes its variables to the file `uploaded` in the stack's folder. */
-  function declare(secretsOf: (stack: TerraformStack) => Record<string, TaskSecret>): StackFolder {
+  /** A task whose steps that send secrets each add a line with their variables to the file `uploaded` in the stack's folder. */
+  function declare(
+    secretsOf: (stack: TerraformStack) => Record<string, TaskSecret>,
+    asFiles = false,
+  ): StackFolder {
     project.synth((app) => {
       const stack = new TerraformStack(app, "one");
       new NullProvider(stack, "Null");
       new LocalBackend(stack, { path: "../../../one.tfstate" });
       const cluster = importedCluster(stack);
+      const secrets = secretsOf(stack);
+      const files = Object.entries(secrets).map(([name, secret]) => [
+        `/${name}`,
+        TaskFile.fromSecret(secret),
+      ]);
       const task = new MesosTask(stack, "Web", {
         cluster,
         taskName: "web",
         image: "app:1",
-        secrets: secretsOf(stack),
+        ...(asFiles ? { files: Object.fromEntries(files) } : { secrets }),
       });
       const resource = task.node.defaultChild as TerraformResource;
-      const { environment } = resource.provisioners?.[0] as LocalExecProvisioner;
+      const steps = resource.provisioners?.slice(0, -1) as LocalExecProvisioner[];
       for (const one of stack.node.findAll())
         if (one instanceof TerraformResource && one !== resource) one.addOverride("provisioner", undefined);
-      const command = `node -p "JSON.stringify(process.env)" >uploaded`;
-      resource.provisioners = [{ type: "local-exec", command, environment }];
+      const command = `node -p "JSON.stringify(process.env)" >>uploaded`;
+      resource.provisioners = steps.map((step) => ({ ...step, command }));
     });
-    return project.stack("one");
+    const stack = project.stack("one");
+    for (const file of [join(stack.directory, "uploaded"), join(project.directory, "one.tfstate")])
+      fs.rmSync(file, { force: true });
+    return stack;
   }
 
-  it("reaches its task unchanged, from wherever it is set", async () => {
+  const sentBy = ({ directory }: StackFolder) =>
+    fs
+      .readFileSync(join(directory, "uploaded"), "utf8")
+      .trim()
+      .split("\n")
+      .map((line) => stepIn(JSON.parse(line), "process")?.input as StepInputs["send-secrets"]);
+
+  /** Applies a task with secrets of these values. */
+  async function applied(values: Record<string, string>, asFiles: boolean) {
+    const stack = declare(
+      (scope) =>
+        Object.fromEntries(Object.keys(values).map((name) => [name, TaskSecret.fromVariable(scope, name)])),
+      asFiles,
+    );
+    const file = join(project.directory, "large.tfvars.json");
+    fs.writeFileSync(file, JSON.stringify(values));
+    await stack.validate();
+    const options = {
+      folder: stack.directory,
+      environment: stack.env as Record<string, string>,
+      signal: new AbortController().signal,
+    };
+    const { errors } = await runTerraform(
+      ["apply", "-input=false", "-auto-approve", `-var-file=${file}`],
+      options,
+    );
+    return { stack, errors: JSON.stringify(errors) };
+  }
+
+  it("may have 2 MiB in files", async () => {
+    const values = { a: randomBytes(2 ** 20 - 500).toString("hex"), b: "b".repeat(1000) };
+
+    const { stack, errors } = await applied(values, true);
+
+    expect(errors).toBe("[]");
+    const json = sentBy(stack)
+      .flatMap(({ files }) => files?.parts)
+      .join("");
+    expect(json === JSON.stringify({ "file 1": base64(values.a), "file 2": base64(values.b) })).toBe(true);
+  });
+
+  it.each([
+    [2 ** 21, true, "at most 2 MiB of secrets"],
+    [40_000, false, "at most 40000 bytes"],
+  ])("is refused before any step if all have more than %d bytes", async (bytes, asFiles, rule) => {
+    const { stack, errors } = await applied({ a: "x".repeat(bytes), b: "canary".repeat(3) }, asFiles);
+
+    expect(errors).toContain(rule);
+    expect(errors).not.toMatch(/canary|Y2FuYXJ5/);
+    expect(fs.existsSync(join(stack.directory, "uploaded"))).toBe(false);
+  });
+
+  it("keeps decomposed letters, from wherever it is set", async () => {
     const values = {
       environment: `1${DECOMPOSED}`,
       argument: `2=${DECOMPOSED}`,
@@ -78,15 +142,13 @@ describeTerraform("a secret with decomposed letters", () => {
     const apply = await runTerraform(["apply", "-input=false", ...variables, "plan"], options);
 
     expect([plan.errors, apply.errors]).toEqual([[], []]);
-    const step = stepIn(JSON.parse(fs.readFileSync(join(stack.directory, "uploaded"), "utf8")), "process");
-    const { secrets } = step?.input as StepInputs["send-secrets"];
-    expect(
-      Object.fromEntries(Object.entries(secrets).map(([name, parts]) => [name, parts.join("")])),
-    ).toEqual(Object.fromEntries(Object.entries(values).map(([name, value]) => [name, base64(value)])));
+    expect(sentBy(stack)[0]?.secrets).toEqual(
+      Object.fromEntries(Object.entries(values).map(([name, value]) => [name, base64(value)])),
+    );
     expect(JSON.stringify(await stack.stateJson())).not.toContain(base64(values.json));
   });
 
-  it("is refused if Terraform computes with it", () => {
+  it("is refused if it has decomposed letters, and Terraform computes with it", () => {
     const { directory } = declare((scope) => ({
       PASSWORD: TaskSecret.fromVariable(scope, "password"),
       ENCODED: TaskSecret.fromTerraform(

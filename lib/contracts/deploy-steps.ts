@@ -10,15 +10,8 @@ export interface DeployStepInputs {
   "declare-aliases": OnMasters & { readonly aliases: Readonly<Record<string, string[]>> };
   /** The last step of a deploy. It also stops the services that have been renamed. */
   "drop-former-links": OnMasters & { readonly owner: Owner };
-  /**
-   * Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. Each is
-   * in base64, and in parts that fit into a variable.
-   */
-  "send-secrets": OnMasters & {
-    readonly name: string;
-    readonly owner: Owner;
-    readonly secrets: Readonly<Record<string, readonly string[]>>;
-  };
+  /** Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. */
+  "send-secrets": OnMasters & SentSecrets & { readonly name: string; readonly owner: Owner };
   /** Installs a service on all masters, and waits until it runs. */
   "start-service": TaskInstallation &
     Pick<ServiceOptions, "givesUp"> &
@@ -121,3 +114,10 @@ export const PINS_VARIABLE = "CDKTF_MESOS_PINS";
 
 /** The command `cdktf-mesos` sets this to `true` or `false`, by whether its plan creates or changes anything. */
 export const BUILDS_VARIABLE = "CDKTF_MESOS_PLAN_BUILDS";
+
+/** Secrets in base64, by their names. */
+export interface SentSecrets {
+  readonly secrets: Readonly<Record<string, string>>;
+  /** A piece of the JSON with those for `files`, in parts that fit into a variable. */
+  readonly files?: { readonly offset: number; readonly parts: readonly string[] };
+}

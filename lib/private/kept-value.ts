@@ -45,3 +45,18 @@ export function keepAttribute(
     postcondition: check ? [...postcondition, check] : resource.lifecycle?.postcondition,
   };
 }
+
+/**
+ * Adds a condition to a resource. Terraform checks none in a destroy.
+ *
+ * @param condition in Terraform's language
+ */
+export function addCheck(
+  resource: TerraformResource,
+  kind: "precondition" | "postcondition",
+  condition: string,
+  errorMessage: string,
+): void {
+  const checks = [...(resource.lifecycle?.[kind] ?? []), { condition: `\${${condition}}`, errorMessage }];
+  resource.lifecycle = { ...resource.lifecycle, [kind]: checks };
+}

@@ -178,6 +178,28 @@ describe("the secrets of a service", () => {
     await expect(install("1", SECOND)).rejects.toThrow("lost its secrets");
   });
 
+  it("may come in pieces, of which none may be missing", async () => {
+    const send = (offset: number, text: string) =>
+      master.request("hold-secrets", { name: "web", secrets: { C: "dHdv" }, piece: { offset, text } });
+    const upload = { spec: JSON.parse(withReplicas(line)) as TaskSpec };
+    const install = () =>
+      master.request("install-service", {
+        name: "web",
+        generation: Number(FIRST),
+        upload,
+        hasHeldSecrets: true,
+      });
+    await send(8, '5l"}');
+    await expect(install()).rejects.toThrow("lost its secrets");
+
+    await send(0, '{"B":"b2');
+    // A step repeats its request after a lost connection.
+    for (let count = 0; count < 2; count++) await send(8, '5l"}');
+    await install();
+
+    expect(master.filesWith("b25l")).toEqual([`${master.paths.tasks}/${OLD}.json`]);
+  });
+
   it("must all be uploaded", async () => {
     expect(await deploy(FIRST, { C: "b25l" })).toMatchObject({
       code: 1,

@@ -3,17 +3,10 @@ import { VARIABLE_NAME } from "../../mesos/workloads/task-properties/text-checks
 import { Unreadable } from "../reading/findings";
 import { find, membersOf, own, type Tree } from "../reading/tree";
 import type { ComposeService } from "./service";
+import { MOST_SECRET_BYTES } from "../../mesos/workloads/task-properties/task-secret";
 
 /** Most variables of a service. */
 export const MOST_VARIABLES = 1000;
-
-/**
- * For all secret variables of a service, as Mesos writes them in JSON. It starts a container with three copies of them in one variable, for
- * which Linux allows 128 KiB.
- *
- * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/isolators/environment_secret.cpp
- */
-const MOST_SECRET_BYTES = 40_000;
 
 /** One variable, perhaps with a default, and nothing else. */
 const ONE_VARIABLE = /^\$(?:(\w+)|\{(\w+)(?::?[-?][^$}]*)?\})$/;

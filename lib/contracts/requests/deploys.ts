@@ -30,7 +30,13 @@ export interface DeployRequests {
   "next-generation": { params: { readonly name: string }; result: number };
   /** Keeps secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
   "hold-secrets": {
-    params: { readonly name: string; readonly owner?: Owner; readonly secrets: Secrets };
+    params: {
+      readonly name: string;
+      readonly owner?: Owner;
+      readonly secrets: Secrets;
+      /** A piece of the JSON of further `Secrets`, which are too large for one step. It ends that text, until the next piece. */
+      readonly piece?: { readonly offset: number; readonly text: string };
+    };
     result: undefined;
   };
   /** Replicas that run as declared continue. The launcher updates the others one after another. */

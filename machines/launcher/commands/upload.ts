@@ -21,12 +21,21 @@ export const holdSecrets: Handler<"hold-secrets"> = {
   isHosted: () => true,
   async run(context, params) {
     context.files.makeFolder(context.paths.run, 0o755);
-    context.files.write(heldFile(context, params), JSON.stringify(params.secrets), 0o600);
+    const { secrets, piece: { offset, text } = { offset: 0, text: "{}" } } = params;
+    const more = (readHeld(context, params)?.more ?? "").slice(0, offset) + text;
+    context.files.write(heldFile(context, params), JSON.stringify({ secrets, more }), 0o600);
   },
 };
 
+function readHeld(host: Host, sender: Sender): { secrets: Secrets; more: string } | undefined {
+  return parseJson(host.files.read(heldFile(host, sender)));
+}
+
+/** Undefined unless all pieces are there. */
 export function heldSecrets(host: Host, sender: Sender): Secrets | undefined {
-  return parseJson<Secrets>(host.files.read(heldFile(host, sender)));
+  const held = readHeld(host, sender);
+  const more = parseJson<Secrets>(held?.more);
+  return held && more && { ...held.secrets, ...more };
 }
 
 /** An interrupted deploy may have left one. */

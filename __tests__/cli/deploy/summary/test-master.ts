@@ -26,8 +26,7 @@ export class TestMaster extends TestHost {
       if (step?.name !== "start-service" && step?.name !== "install-job") continue;
       const { name, spec, secretFiles } = step.input;
       const files = secretFiles.map(([key]) => [JSON.parse(key) as string, ""]);
-      const sent = Object.entries(stepInput(change.block, "send-secrets")?.secrets ?? {});
-      const held = sent.map(([key, [first]]) => [key, first]);
+      const held = Object.entries(stepInput(change.block, "send-secrets")?.secrets ?? {});
       const upload = {
         // Only a router can check routes.
         spec: { ...(JSON.parse(spec.join("")) as TaskSpec), routing: undefined, autoscaling: undefined },

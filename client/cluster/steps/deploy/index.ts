@@ -28,9 +28,9 @@ export const WITH_LAUNCHERS: {
     await launchers.all("end-outgoing", { owner });
     await launchers.all("drop-former-links", { owner });
   },
-  "send-secrets"(launchers, { name, owner, secrets }) {
-    const whole = Object.entries(secrets).map(([key, parts]) => [key, parts.join("")] as const);
-    return launchers.all("hold-secrets", { name, owner, secrets: Object.fromEntries(whole) });
+  async "send-secrets"(launchers, { name, owner, secrets, files }) {
+    const piece = files && { offset: files.offset, text: files.parts.join("") };
+    if (piece?.text !== "") await launchers.all("hold-secrets", { name, owner, secrets, piece });
   },
   "start-service"(launchers, input) {
     const { limitSec, givesUp, application } = input;

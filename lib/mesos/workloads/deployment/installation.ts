@@ -1,4 +1,4 @@
-import { Fn, type LocalExecProvisioner, Token } from "cdktf";
+import { Fn, type LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import type { TaskSpec } from "../../../contracts/task-spec";
 import type { Launcher } from "./launcher";
@@ -7,9 +7,9 @@ import { localStep } from "../../ssh/step";
 import { FilesAsset } from "../task-definitions/files-asset";
 import { definitionText } from "../task-definitions/task-definition";
 import type { FilesArchive } from "../task-properties/files-archive";
-import { exactBase64 } from "../task-properties/secret-variable";
 import type { TaskSecret } from "../task-properties/task-secret";
 import { onMasters } from "./launcher-access";
+import { sentSecrets } from "./terraform-secrets";
 
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
 export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
@@ -27,9 +27,6 @@ export interface Uploads {
   readonly archive?: FilesArchive;
 }
 
-/** Linux allows 128 KiB in a variable, and base64 makes a secret of that size a third longer. */
-const SECRET_PART = 100_000;
-
 /**
  * The provisioners that install a task on every launcher. If one cannot be reached, nothing changes.
  *
@@ -45,24 +42,17 @@ export function installOnLaunchers(
   step: (input: TaskInstallation) => LocalExecProvisioner,
 ): LocalExecProvisioner[] {
   const task = { ...onMasters(launcher), name, owner: launcher.owner };
-  const entries = Object.entries(secrets);
-  const values = entries.flatMap(([key, { _value, _file }]) => {
-    if (_value === undefined || _file !== undefined) return [];
-    const value = exactBase64(scope, _value);
-    const parts = [Fn.substr(value, 0, SECRET_PART), Fn.substr(value, SECRET_PART, -1)];
-    return [[key, parts.map((part) => Token.asString(Fn.sensitive(part)))] as const];
-  });
+  const sent = sentSecrets(scope, secrets);
   const last = step({
     ...task,
     spec: partsOf(definitionText(spec)),
-    secretFiles: entries.flatMap(([key, { _file }]) =>
+    secretFiles: Object.entries(secrets).flatMap(([key, { _file }]) =>
       _file === undefined ? [] : [[definitionText(key), _file] as const],
     ),
     archiveFile: archive && new FilesAsset(scope, "Files", archive).path,
-    hasHeldSecrets: values.length > 0 || undefined,
+    hasHeldSecrets: sent.length > 0 || undefined,
   });
-  if (values.length === 0) return [last];
-  return [localStep(scope, "send-secrets", { ...task, secrets: Object.fromEntries(values) }), last];
+  return [...sent.map((input) => localStep(scope, "send-secrets", { ...task, ...input })), last];
 }
 
 /**

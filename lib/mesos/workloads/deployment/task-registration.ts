@@ -14,6 +14,7 @@ import { Applications } from "./applications";
 import { warnOfAwsMistakes } from "./aws-warnings";
 import { Launcher } from "./launcher";
 import { Preparations, waitFor } from "./preparations";
+import { limitSecrets } from "./terraform-secrets";
 
 /** The resources of a task. A service has one for all three purposes. */
 export interface TaskResources {
@@ -71,6 +72,7 @@ export function connectTask(
   });
   prepareFor(launcher, task, installed);
   useRole(scope, launcher, task, installed);
+  limitSecrets(scope, installed, task.secrets);
   launcher.policies.add(scope, task, installed);
   launcher.followed.add(spec, version);
   launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);

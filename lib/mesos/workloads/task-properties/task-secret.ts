@@ -6,6 +6,14 @@ import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
 import { VARIABLE_NAME } from "./text-checks";
 
+/**
+ * For all secret variables of a service, as Mesos writes them in JSON. It starts a container with three copies of them in one variable, for
+ * which Linux allows 128 KiB.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/isolators/environment_secret.cpp
+ */
+export const MOST_SECRET_BYTES = 40_000;
+
 /** A secret value for an environment variable of a task. */
 export class TaskSecret {
   /**

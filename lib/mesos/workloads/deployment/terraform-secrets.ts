@@ -1,0 +1,89 @@
+/** The secrets of a task that only Terraform knows. A provisioner can get them only in its environment, whose size is limited. */
+import { Fn, TerraformLocal, type TerraformResource, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { FILE_PREFIX } from "../../../contracts/definition-format";
+import type { SentSecrets } from "../../../contracts/deploy-steps";
+import { addCheck } from "../../../private/kept-value";
+import { terraformLiteral } from "../../../private/terraform-literal";
+import { FILE_LIMITS } from "../task-properties/file-source";
+import { exactBase64 } from "../task-properties/secret-variable";
+import { MOST_SECRET_BYTES, type TaskSecret } from "../task-properties/task-secret";
+
+type Secrets = Readonly<Record<string, TaskSecret>>;
+
+/** Linux allows 128 KiB in a variable, and macOS 1 MiB in all of a process together. In characters. */
+const [PART, STEP] = [120_000, 720_000];
+
+/** Enough for `FILE_LIMITS.compressedBytes` in base64, with the names of the files. Nothing compresses a secret. */
+const FILE_STEPS = 4;
+
+/** The inputs of the steps that send them. The synth does not know the size of files, so the last steps may get nothing. */
+export function sentSecrets(scope: Construct, all: Secrets): SentSecrets[] {
+  const { files, others } = inBase64(scope, all);
+  const secrets = Object.fromEntries(
+    others.map(([name, value]) => [name, Token.asString(Fn.sensitive(value))]),
+  );
+  if (files.length === 0) return others.length === 0 ? [] : [{ secrets }];
+  const json = sensitiveLocal(scope, "SecretFiles", Fn.jsonencode(Object.fromEntries(files)));
+  return Array.from({ length: FILE_STEPS }, (_, step) => {
+    const offset = step * STEP;
+    const part = (index: number) => `\${substr(${json}, ${offset + index * PART}, ${PART})}`;
+    return {
+      secrets,
+      files: { offset, parts: Array.from({ length: STEP / PART }, (_, index) => part(index)) },
+    };
+  });
+}
+
+/** Stops a plan with secrets that are too large to reach the task. */
+export function limitSecrets(scope: Construct, resource: TerraformResource, all: Secrets): void {
+  const { files, others } = inBase64(scope, all);
+  const limit = (id: string, secrets: typeof files, bytes: number, problem: string) => {
+    if (secrets.length === 0) return;
+    const length = sensitiveLocal(
+      scope,
+      id,
+      Fn.lengthOf(
+        Fn.join(
+          "",
+          secrets.map(([, value]) => value),
+        ),
+      ),
+    );
+    // Base64 pads each one.
+    const most = 4 * (Math.floor(bytes / 3) + secrets.length);
+    addCheck(
+      resource,
+      "precondition",
+      `${length} <= ${most}`,
+      `${terraformLiteral(scope.node.path)}: ${problem}`,
+    );
+  };
+  const mebibytes = FILE_LIMITS.compressedBytes / 2 ** 20;
+  limit(
+    "SecretsLength",
+    others,
+    MOST_SECRET_BYTES,
+    `'secrets' must have at most ${MOST_SECRET_BYTES} bytes in all, got more; put large ones into 'files', with TaskFile.fromSecret`,
+  );
+  limit(
+    "SecretFilesLength",
+    files,
+    FILE_LIMITS.compressedBytes,
+    `'files' must have at most ${mebibytes} MiB of secrets, got more; let the task fetch them, or keep them in a volume`,
+  );
+}
+
+function inBase64(scope: Construct, secrets: Secrets) {
+  const all = Object.entries(secrets).flatMap(([name, { _value }]) =>
+    _value === undefined ? [] : [[name, exactBase64(scope, _value)] as const],
+  );
+  const files = all.filter(([name]) => name.startsWith(FILE_PREFIX));
+  return { files, others: all.filter((one) => !files.includes(one)) };
+}
+
+/** Terraform computes a local value once in a run, so all parts are of the same value, and its errors do not show it. */
+function sensitiveLocal(scope: Construct, id: string, value: unknown): string {
+  const local = scope.node.tryFindChild(id) ?? new TerraformLocal(scope, id, Fn.sensitive(value));
+  return `local.${(local as TerraformLocal).friendlyUniqueId}`;
+}
