@@ -6,7 +6,7 @@ import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
 import { FORMAT } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
-import { TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
+import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../simulation/rehearsal/router/holds";
 
@@ -27,7 +27,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
   it.each([
     ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/node.sh", `NODE_FORMAT=${FORMAT}\n`],
     [`${ROUTER}/../bin/set-up-router`, `ROUTER_FORMAT=${FORMAT}\n`],
-    ["lib/mesos/workloads/volumes/backups/bin/volume-data", `${TOO_LITTLE_DISK} ($((free >> 20)) MiB)`],
+    ["lib/mesos/workloads/volumes/backups/bin/volume-data", `CUT_OFF=${EXIT_CODES.cutOff}\n`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],

@@ -1,10 +1,10 @@
 import { Command } from "commander";
-import { TOO_LITTLE_DISK } from "../../lib/contracts/script-lines";
+import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { fullName } from "../../client/cluster/service-names";
 import { onEach } from "../../client/cluster/ssh/run";
-import { Interrupted, outputOf } from "../../client/cluster/ssh/stream";
+import { Interrupted, outputOf, type ProgramError } from "../../client/cluster/ssh/stream";
 import { type DeployedVolume, volumeNamed } from "../../client/cluster/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../../client/cluster/volumes/restic";
 import { makeSnapshot } from "../../client/cluster/volumes/snapshots";
@@ -19,9 +19,6 @@ interface BackupOptions {
   readonly to?: string;
   readonly direct?: boolean;
 }
-
-/** With fewer free MiB, a disk has no room for the copy of any volume; `SPARE` in the script `volume-data`. */
-const FULL_MIB = 256;
 
 const HELP = `
 In restic, each volume is the archive /VOLUME.tar, with the cluster's name as its
@@ -123,13 +120,12 @@ export async function* archiveOf(
     yield* read(direct ? "stream" : "copy");
   } catch (error) {
     // This refusal comes before the first byte.
-    const { message } = error as Error;
-    const [, free] = new RegExp(`${TOO_LITTLE_DISK} \\((\\d+) MiB\\)`).exec(message) ?? [];
-    if (free === undefined) throw error;
-    if (Number(free) > FULL_MIB)
+    const { message, exitCode } = error as ProgramError;
+    if (exitCode === EXIT_CODES.noRoom)
       throw new Error(`${message}\nor add --direct, which pauses its tasks for the whole transfer`, {
         cause: error,
       });
+    if (exitCode !== EXIT_CODES.diskFull) throw error;
     progress(
       `the disk of ${name} on ${agent} is full, so its tasks pause for the whole transfer; Ctrl-C resumes them`,
     );

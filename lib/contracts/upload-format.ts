@@ -51,6 +51,11 @@ export interface UploadPreview {
   readonly conflicts: readonly string[];
 }
 
+/** The agent's answer to the question of whether it needs this version. */
+export interface UploadCheck {
+  readonly isOutdated: boolean;
+}
+
 /** The folder above a path; empty at the top. */
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf("/")));

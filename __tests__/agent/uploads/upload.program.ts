@@ -166,7 +166,7 @@ describe("an upload", () => {
     expect(ask("undo", { run: "first" }).stderr).toContain("except for 1 that a task has changed");
     expect(read(DATA)).toEqual({ a: "1", "d/gone": "1", edited: "task" });
     expect(ask("survey", { run: "first" }).stderr).toContain("another service or job has failed");
-    expect(ask("check", { run: "next" }).stdout).toBe("outdated\n");
+    expect(ask("check", { run: "next" }).stdout).toBe('{"isOutdated":true}\n');
     expect(upload({})).not.toContain("uploading");
     ask("settle");
     ask("undo");

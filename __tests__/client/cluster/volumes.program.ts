@@ -1,3 +1,4 @@
+import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
@@ -302,7 +303,7 @@ describe("the script volume-data", () => {
   it("gives the lock to a restore although the volume's disk fails", async () => {
     box.command("rm", `[[ $* != *'${folder}'* ]] || { echo 'Input/output error' >&2; exit 1; }`);
 
-    expect(await run("keep-turn", folder, "restore-1")).toEqual({ code: 0, stdout: "held\n", stderr: "" });
+    expect(await run("keep-turn", folder, "restore-1")).toEqual({ code: 0, stdout: '{"isHeld":true}\n', stderr: "" });
   });
 
   it("prints no copy if its task is resumed meanwhile", async () => {
@@ -340,10 +341,14 @@ describe("the script volume-data", () => {
     expect(box.read("steps")).toBe("begin\nend\nbegin\nend\n");
   });
 
-  it("prints no copy if there is no room", async () => {
-    box.command("stat", "echo '4096 * 1'");
+  it.each([
+    ["4096 * 1", EXIT_CODES.diskFull],
+    ["257 << 20", EXIT_CODES.noRoom],
+  ])("prints no copy if there is no room, with %s bytes free", async (free, code) => {
+    box.command("stat", `echo '${free}'`);
+    box.command("du", "echo $((1 << 30))");
     expect(await run("copy", folder, "volume-a")).toEqual({
-      code: 1,
+      code,
       stdout: "",
       stderr: expect.stringContaining("which has less free"),
     });

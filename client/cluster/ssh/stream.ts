@@ -22,6 +22,16 @@ export interface Stream {
   kill(): void;
 }
 
+/** The failure of a stream's program. It has no exit code after a signal. */
+export class ProgramError extends Error {
+  constructor(
+    message: string,
+    public readonly exitCode: number | null,
+  ) {
+    super(message);
+  }
+}
+
 /** Time in which an interrupted program can clean up, in milliseconds. */
 const CLEAN_UP_MS = 5_000;
 
@@ -35,7 +45,7 @@ export function streamOf(name: string, child: ChildProcessWithoutNullStreams): S
       const filter = new AfterGreeting();
       const own = filter.text(printed);
       const errors = filter.hasBegun ? own : explainedRefusal(filter.greeting);
-      throw new Error(`${name}: ${errors.trim() || `ended with ${code ?? signal}`}`);
+      throw new ProgramError(`${name}: ${errors.trim() || `ended with ${code ?? signal}`}`, code);
     },
   );
   // it may fail before anybody waits for it

@@ -1,11 +1,13 @@
 /** The masters of a cluster on own hosts keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { progress, warn } from "../../terminal/print";
+import { printable } from "../../terminal/printable";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { runTerraform } from "../../terraform/run-terraform";
 import { withKeyAgents } from "../ssh/key-agent";
 import { type DeclaredCluster, declaredClusters, type LoginOptions } from "./declared-clusters";
 import { ownToken } from "./holder";
+import { isForced, renamedWarning } from "./keep-state";
 import { LocalCopy } from "./local-copy";
 import { Master } from "./master";
 import { refuseOtherProject } from "./other-project";
@@ -174,15 +176,11 @@ export class StateCopies {
     refuseOtherProject(states, program);
   }
 
-  /** Nodes keep their name if `clusterName` changes. Without a state, the apply refuses such a host. */
+  /** Without a state, the apply refuses such a host. */
   private warnOfOtherName(): void {
     for (const [{ name, home }, masters] of this.masters) {
-      const master = masters.find(({ otherCluster }) => otherCluster !== undefined);
-      if (master === undefined || this.lacksState(home)) continue;
-      warn(
-        `${master.host} was set up for the cluster ${master.otherCluster}, so it keeps no copy of the state or the secret of ${name}. ` +
-          `If you have changed 'clusterName', see "A renamed cluster" in docs/reference/own-hosts.md`,
-      );
+      const { host = "", otherCluster: was } = masters.find((one) => one.otherCluster !== undefined) ?? {};
+      if (was !== undefined && !this.lacksState(home)) warn(renamedWarning(host, printable(was), name));
     }
   }
 
@@ -217,10 +215,6 @@ export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<
 /** The same as `withoutSecret`, for the lock that this command holds. */
 export function clustersWithoutSecret(): string[] {
   return held?.withoutSecret ?? [];
-}
-
-function isForced(): boolean {
-  return process.env.CDKTF_MESOS_FORCE_STATE === "true";
 }
 
 /** The clusters of some stacks, and those that share a stack with them. */

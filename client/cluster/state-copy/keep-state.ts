@@ -3,8 +3,42 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
-/** Exit code of a refusal, whose reason is in the output. */
+/** Exit code of a refusal, whose reason is the only answer. */
 export const REFUSED = 3;
+
+/** The kinds of answers, with their fields. All fields are texts. */
+interface Fields {
+  /** It is a node of the cluster, and has its passwords. */
+  node: never;
+  joined: never;
+  /** It was set up for another cluster. */
+  foreign: "cluster";
+  secret: "line";
+  /** The fields of a damaged copy may be empty. */
+  copy: "key" | "revision" | "lineage" | "serial" | "digest" | "content";
+  mark: "key" | "token" | "lineage" | "serial" | "who";
+  // Results
+  kept: never;
+  same: never;
+  marked: never;
+  // Refusals
+  locked: "token" | "seconds" | "who";
+  outdated: "who";
+  newer: never;
+  older: never;
+  stateless: never;
+  passwords: never;
+  renamed: never;
+}
+
+export type Answer<Kind extends keyof Fields = keyof Fields> = {
+  [One in Kind]: { readonly kind: One } & Readonly<Record<Fields[One], string>>;
+}[Kind];
+
+/** It skips a line that a lost connection has cut off. */
+export function answersIn(output: string): Answer[] {
+  return (output.match(/^\{.*"\}(?=\n)/gm) ?? []).map((line) => JSON.parse(line) as Answer);
+}
 
 /** Ends the token of a command that locks only for an upload, for which a plain apply waits. */
 export const BRIEF = "-brief";
@@ -23,4 +57,16 @@ export function keepStateCall(
     command: `${AS_ROOT} bash -s -- ${[cluster, ...args].map(shellWord).join(" ")}`,
     input: `${script}${data}.`,
   };
+}
+
+/** Nodes keep their name if `clusterName` changes. */
+export function renamedWarning(host: string, was: string, name: string): string {
+  return (
+    `${host} was set up for the cluster ${was}, so it keeps no copy of the state or the secret of ${name}. ` +
+    `If you have changed 'clusterName', see "A renamed cluster" in docs/reference/own-hosts.md`
+  );
+}
+
+export function isForced(): boolean {
+  return process.env.CDKTF_MESOS_FORCE_STATE === "true";
 }

@@ -10,7 +10,7 @@ import { runSessionSync } from "../ssh/session";
 import { sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
 import { hasEnded, ownName } from "./holder";
-import { keepStateCall, REFUSED } from "./keep-state";
+import { type Answer, answersIn, keepStateCall, REFUSED } from "./keep-state";
 import { type Kept, versionOf } from "./rules";
 
 const VERSION_KEYS = ["lineage", "serial", "digest"] as const;
@@ -20,8 +20,7 @@ export class Master {
   public problem?: string;
   /** Whether it has given this command the lock. */
   public isHeld = false;
-  /** The lines of its last report, in words. */
-  private report: string[][] = [];
+  private report: readonly Answer[] = [];
   private readonly record: string;
 
   constructor(
@@ -35,44 +34,42 @@ export class Master {
 
   /** Whether it is a node of its cluster, and not blank or one of another. */
   public get isNode(): boolean {
-    return this.line("node") !== undefined;
+    return this.fact("node") !== undefined;
   }
 
   /** The cluster for which it was set up, if that has another name. */
   public get otherCluster(): string | undefined {
-    return this.line("other")?.map((word) => printable(word))[0];
+    return this.fact("foreign")?.cluster;
   }
 
   public get hasJoined(): boolean {
-    return this.line("node", "joined") !== undefined;
+    return this.fact("joined") !== undefined;
   }
 
   /** The id of the cluster's record, and the secret in base64. */
   public get secret(): string | undefined {
-    return this.line("secret")?.join(" ");
+    return this.fact("secret")?.line;
   }
 
   public kept(key: string): Kept {
-    const version = ([, lineage = "", serial]: string[]) => ({ lineage, serial: Number(serial) });
-    const [header, mark] = [this.line("copy", key), this.line("outdated", key)];
-    const copy = header?.[3]
-      ? { ...version(header), revision: Number(header[0]), digest: header[3] }
-      : undefined;
-    const text = unpacked(this.line("content", key)?.[0]);
+    const [header, mark] = [this.fact("copy", key), this.fact("mark", key)];
+    const { revision, lineage = "", serial, digest, content } = header ?? {};
+    const copy = digest ? { lineage, serial: Number(serial), revision: Number(revision), digest } : undefined;
+    const text = unpacked(content);
     const found = versionOf(text);
     const isWhole = copy !== undefined && VERSION_KEYS.every((name) => found?.[name] === copy[name]);
     return {
       copy: isWhole ? { ...copy, text } : undefined,
       damaged: header && !isWhole ? { was: copy } : undefined,
-      mark: mark && { ...version(mark), token: mark[0] ?? "", who: printable(mark.slice(3).join(" ")) },
+      mark: mark && { ...mark, serial: Number(mark.serial), who: printable(mark.who) },
     };
   }
 
   /**
-   * @returns the output; undefined after a `problem`
+   * @returns undefined after a `problem`
    * @throws Error if the master refuses
    */
-  public async ask(args: readonly string[], data = ""): Promise<string | undefined> {
+  public async ask(args: readonly string[], data = ""): Promise<Answer[] | undefined> {
     const { command, input } = keepStateCall(this.cluster.name, args, data);
     // detached, so that Ctrl-C does not end an upload
     const options = { input, detached: true };
@@ -81,16 +78,17 @@ export class Master {
     );
     this.problem =
       status === 0 || status === REFUSED ? undefined : printable(stderr.trim().split("\n").at(-1) ?? "");
-    if (status !== REFUSED) return status === 0 ? stdout : undefined;
-    const [reason, token = "", seconds, ...who] = stdout.trim().split(" ");
-    if (reason !== "locked")
+    if (status !== REFUSED) return status === 0 ? answersIn(stdout) : undefined;
+    const [refusal] = answersIn(stdout);
+    if (refusal?.kind !== "locked")
       throw new Error(
         `another folder has changed the cluster ${this.cluster.name} meanwhile; run this command again`,
       );
+    const { token, seconds, who } = refusal;
     if (hasEnded(token) && (await this.ask(["unlock", token])) !== undefined) return this.ask(args, data);
     throw new Error(
-      `the cluster ${this.cluster.name} is locked by ${printable(who.join(" "))}; try again when that command has ended. ` +
-        `If it was killed, the lock expires in ${Number(seconds)} s`,
+      `the cluster ${this.cluster.name} is locked by ${printable(who)}; try again when that command has ended. ` +
+        `If it was killed, the lock expires in ${seconds} s`,
     );
   }
 
@@ -145,13 +143,15 @@ export class Master {
     return { ...this.login, instanceIds: new Map([[this.host, isKnown ? this.record : this.draft]]) };
   }
 
-  private hear(report: string | undefined): boolean {
-    if (report !== undefined) this.report = report.split("\n").map((line) => line.split(" "));
+  private hear(report: readonly Answer[] | undefined): boolean {
+    this.report = report ?? this.report;
     return report !== undefined;
   }
 
-  private line(...start: string[]): string[] | undefined {
-    return this.report.find((words) => start.every((word, at) => words[at] === word))?.slice(start.length);
+  /** @param key of a stack's copy */
+  private fact<Kind extends Answer["kind"]>(kind: Kind, key?: string): Answer<Kind> | undefined {
+    const found = this.report.find((one) => one.kind === kind && (!("key" in one) || one.key === key));
+    return found as Answer<Kind> | undefined;
   }
 }
 

@@ -2,7 +2,7 @@
 import * as path from "node:path";
 import type { Machine, Outcome, RunOptions } from "../ssh/machine";
 import { knownHostsOf } from "../ssh/ssh-args";
-import { keepStateCall } from "../state-copy/keep-state";
+import { type Answer, answersIn, keepStateCall } from "../state-copy/keep-state";
 
 const DEPLOY = "npx cdktf-mesos deploy";
 const SHARE =
@@ -11,10 +11,6 @@ const SHARE =
 /** Whether the command cdktf-mesos runs Terraform, and takes care of the masters' copy. */
 export function isGuarded(): boolean {
   return Boolean(process.env.CDKTF_MESOS_STATE_GUARDED);
-}
-
-export function isForced(): boolean {
-  return process.env.CDKTF_MESOS_FORCE_STATE === "true";
 }
 
 export interface Question extends Pick<RunOptions, "isQuiet" | "failsIfRefused"> {
@@ -29,25 +25,25 @@ export async function askMaster(
   master: Machine,
   scratch: string,
   { cluster, args, data, ...options }: Question,
-): Promise<Outcome & { readonly answer: string }> {
+): Promise<Outcome & { readonly answer?: Answer }> {
   const { command, input } = keepStateCall(cluster, args, data);
   const knownHosts = knownHostsOf(master.route.machine, path.join(scratch, `keys-${master.record}`));
   const outcome = await master.run(command, { failsIfRefused: true, ...options, input, knownHosts });
-  return { ...outcome, answer: outcome.stdout.trim() };
+  return { ...outcome, answer: answersIn(outcome.stdout)[0] };
 }
 
 /** The error for an answer with which `keep-state` refuses. */
-export function refusal(answer: string, cluster: string, state?: { stack: string; file: string }): Error {
-  const [reason = "", ...details] = answer.split(" ");
+export function refusal(answer: Answer, cluster: string, state?: { stack: string; file: string }): Error {
+  const { kind, who, seconds, cluster: other }: Partial<Record<string, string>> = answer;
   const copied = `If you copy the newer state here yourself, also delete ${state?.file}.refused`;
-  const lines: Record<string, string[]> = {
+  const lines: Partial<Record<Answer["kind"], string[]>> = {
     stateless: [
       `the cluster ${cluster} is running already, and this folder does not have its state; the cluster was not changed.`,
       ...(isGuarded() ? [] : [`To fetch the state from the masters, run: ${DEPLOY}`]),
       `The masters get their first copy when you run ${DEPLOY} in the folder that has deployed the cluster. If that is lost, see docs/second-computer.md.`,
       SHARE,
     ],
-    foreign: [`this host belongs to the cluster ${details.join(" ")}, and was not changed. ${SHARE}`],
+    foreign: [`this host belongs to the cluster ${other}, and was not changed. ${SHARE}`],
     passwords: [
       `the cluster ${cluster} has other passwords than this deploy, because the SSH key or 'clusterSecret' differs; none were sent.`,
       `To fetch its secret from the masters, run: ${DEPLOY}`,
@@ -58,13 +54,13 @@ export function refusal(answer: string, cluster: string, state?: { stack: string
       copied,
     ],
     outdated: [
-      `the state of ${state?.stack} is outdated, because ${details.join(" ")} has changed the cluster from another folder.`,
+      `the state of ${state?.stack} is outdated, because ${who} has changed the cluster from another folder.`,
       `Run npx cdktf-mesos status there, or deploy if it was interrupted; that uploads the new state. Then run here: ${DEPLOY}`,
       copied,
     ],
     locked: [
-      `the cluster ${cluster} is locked by ${details.slice(2).join(" ")}; if that command was killed, the lock expires in ${details[1]} s. Afterwards, run: ${DEPLOY}`,
+      `the cluster ${cluster} is locked by ${who}; if that command was killed, the lock expires in ${seconds} s. Afterwards, run: ${DEPLOY}`,
     ],
   };
-  return new Error(lines[reason]?.join("\n") ?? `a master of ${cluster} has refused: ${answer}`);
+  return new Error(lines[answer.kind]?.join("\n") ?? `a master of ${cluster} has refused: ${kind}`);
 }

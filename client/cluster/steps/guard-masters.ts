@@ -2,8 +2,8 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { Passwords, StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
-import { REFUSED } from "../state-copy/keep-state";
-import { askMaster, isForced, isGuarded, refusal } from "./ask-master";
+import { type Answer, isForced, REFUSED, renamedWarning } from "../state-copy/keep-state";
+import { askMaster, isGuarded, refusal } from "./ask-master";
 import { writeSecretFile } from "./cluster-secret";
 import { checkKeys } from "./host-keys";
 import { machinesOf } from "./machines";
@@ -19,8 +19,10 @@ export async function claimMasters({ access, cluster, isNew }: StepInputs["claim
   for (const master of all.machines.slice(0, isNew ? undefined : 1)) {
     const question = { cluster, args: ["claim"], isQuiet: true, failsIfRefused: !isNew };
     const { status, answer } = await askMaster(master, all.scratch, question);
-    if (!isNew) return warnOfOtherName(master.address, cluster, answer);
-    if (status === REFUSED && !(isForced() && answer === "stateless")) throw refusal(answer, cluster);
+    if (!isNew && answer?.kind === "foreign")
+      progress(`warning: ${renamedWarning(master.address, answer.cluster, cluster)}`);
+    if (!isNew) return;
+    if (answer !== undefined && !(isForced() && answer.kind === "stateless")) throw refusal(answer, cluster);
     if (status === 0 || status === REFUSED) continue;
     // check-host explains what a blank host lacks, such as sudo
     const blank = await master.run(`test ! -e ${NODE_ENV_PATH}`, { failsIfRefused: true });
@@ -32,15 +34,6 @@ export async function claimMasters({ access, cluster, isNew }: StepInputs["claim
   }
 }
 
-function warnOfOtherName(address: string, cluster: string, answer: string): void {
-  const [reason, other] = answer.split(" ");
-  if (reason !== "foreign") return;
-  progress(
-    `warning: ${address} was set up for the cluster ${other}, so it keeps no copy of the state or the secret of ${cluster}. ` +
-      `If you have changed 'clusterName', see "A renamed cluster" in docs/reference/own-hosts.md`,
-  );
-}
-
 /** Refuses other passwords. One master that agrees is enough, because `change-passwords` may have skipped another. */
 export async function comparePasswords(input: StepInputs["compare-passwords"]): Promise<void> {
   const { access, cluster, passwords } = input;
@@ -50,12 +43,12 @@ export async function comparePasswords(input: StepInputs["compare-passwords"]): 
   let differs = false;
   for (const master of machines) {
     const { answer } = await askMaster(master, scratch, { cluster, args: ["compare"], data: passwords.hash });
-    if (answer === "same") return noteHash(passwords);
-    differs ||= answer === "passwords";
+    if (answer?.kind === "same") return noteHash(passwords);
+    differs ||= answer?.kind === "passwords";
   }
   if (!differs) return;
   noteRefusal(access);
-  throw refusal("passwords", cluster);
+  throw refusal({ kind: "passwords" }, cluster);
 }
 
 /** Gives the masters the cluster's secret. The command cdktf-mesos passes it on to one that is down now. */
@@ -68,7 +61,7 @@ export async function keepSecret({
   if (access.machines.length === 0) return;
   const { machines, scratch, loadKeys } = machinesOf(access, { shares: true });
   await loadKeys();
-  const answers: string[] = [];
+  const answers: (Answer["kind"] | undefined)[] = [];
   for (const master of machines) {
     const { answer, failure } = await askMaster(master, scratch, {
       cluster,
@@ -76,13 +69,13 @@ export async function keepSecret({
       data: secret,
     });
     if (failure) progress(failure.message);
-    answers.push(answer);
+    answers.push(answer?.kind);
   }
   if (answers.includes("kept")) return noteHash(passwords);
   // Nodes keep their name if 'clusterName' changes. Such a cluster gets no copies, but can be deployed.
   if (answers.includes("renamed")) return;
   throw answers.includes("passwords")
-    ? refusal("passwords", cluster)
+    ? refusal({ kind: "passwords" }, cluster)
     : new Error("no master could store the cluster's secret");
 }
 

@@ -14,9 +14,9 @@ import { stepEnvironment } from "../../../lib/contracts/step-format";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { textOf } from "../../ssh-keys/read-key";
 import { userName } from "../../terminal/user-name";
-import { BRIEF, REFUSED } from "../state-copy/keep-state";
+import { BRIEF, isForced, REFUSED } from "../state-copy/keep-state";
 import { StateNotes } from "../state-copy/notes";
-import { askMaster, isForced, isGuarded, refusal } from "./ask-master";
+import { askMaster, isGuarded, refusal } from "./ask-master";
 import { machinesOf } from "./machines";
 
 /** How long to wait for a command like status, which is uploading the last state. */
@@ -79,10 +79,9 @@ export async function markCopy(input: StepInputs["mark-copy"]): Promise<void> {
         data: tokens.join(" "),
         isQuiet: true,
       });
-      isMarked ||= answer === "marked";
-      if (status !== REFUSED) break;
-      const [reason, holder] = answer.split(" ");
-      if (reason !== "locked" || !holder?.endsWith(BRIEF) || Date.now() >= until) {
+      isMarked ||= answer?.kind === "marked";
+      if (status !== REFUSED || answer === undefined) break;
+      if (answer.kind !== "locked" || !answer.token.endsWith(BRIEF) || Date.now() >= until) {
         notes.noteRefusal(lineage, serial);
         throw refusal(answer, cluster, { stack: settings.stack, file: notes.file });
       }

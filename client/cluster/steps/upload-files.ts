@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import { PassThrough, type Readable } from "node:stream";
 import type { MountedUploads } from "../../../lib/contracts/deploy-steps";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
+import type { UploadCheck } from "../../../lib/contracts/upload-format";
 import { type Outcome, outputOf } from "../ssh/machine";
 import { connectOne } from "./connect";
 import { whileRebooting } from "./reboots";
@@ -42,7 +43,7 @@ export async function uploadFiles({
     const outcome = await whileRebooting("the agent", async () => {
       if (verb !== "ensure") return verb === "upload" ? upload() : request(verb);
       const check = await request("check");
-      return check.stdout.trim() === "outdated" ? upload() : check;
+      return check.status === 0 && (JSON.parse(check.stdout) as UploadCheck).isOutdated ? upload() : check;
     });
     outputOf(outcome, "the upload");
   }

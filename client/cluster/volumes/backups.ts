@@ -9,7 +9,7 @@ import { backupTable, describeBackup } from "./backup-lines";
 import type { DeployedVolume } from "./deployed-volumes";
 import { jobRepositories } from "./job-repositories";
 import { type Backup, type Named, NO_LOCK, type Repository, Restic, snapshotsIn } from "./restic";
-import { CutOffArchive, type HeldVolume, heldStep, identityOf } from "./volume-data";
+import { type HeldVolume, heldStep, identityOf, isCutOffArchive } from "./volume-data";
 
 export { describeBackup } from "./backup-lines";
 
@@ -150,7 +150,7 @@ async function unpacksWhole(
     await repository.unpack(cluster, volume, "dump", NO_LOCK, id, path);
     return true;
   } catch (error) {
-    if (error instanceof CutOffArchive) return false;
+    if (isCutOffArchive(error)) return false;
     throw error;
   }
 }

@@ -5,10 +5,10 @@ import type { BackupCommand, BackupVariable } from "../../../lib/contracts/reque
 import type { DeployedCluster } from "../deployed-cluster";
 import { askAny } from "../launcher";
 import { NotDeployed } from "../not-deployed";
-import { Interrupted, outputOf } from "../ssh/stream";
+import { Interrupted, outputOf, ProgramError } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import type { Repository } from "./restic";
-import { requireWhole, startVolumeData } from "./volume-data";
+import { startVolumeData } from "./volume-data";
 
 /** The repository of each job that backs up a volume. */
 export async function jobRepositories(
@@ -40,15 +40,15 @@ function onAgent(cluster: DeployedCluster, { host }: DeployedVolume, command: Ba
   const run = async (...args: string[]): Promise<string> => {
     const script = startVolumeData(cluster, host, ...args);
     script.input.write(variables.map((one) => `${one.name}=${valueOf(one)}\0`).join(""));
-    return text(outputOf(script)).catch((error: Error) => {
-      throw error instanceof Interrupted ? error : new Error(withoutSecrets(error.message, variables));
+    return text(outputOf(script)).catch((error: ProgramError) => {
+      if (error instanceof Interrupted) throw error;
+      throw new ProgramError(withoutSecrets(error.message, variables), error.exitCode);
     });
   };
   return {
     title: `${address} of the job ${command.arguments[3]}`,
     read: (...args) => run("restic", ...args),
-    unpack: async (_, volume, ...args) =>
-      requireWhole(volume, await run("fetch", volume.folder, volume.operation, ...args)),
+    unpack: async (_, volume, ...args) => void (await run("fetch", volume.folder, volume.operation, ...args)),
   };
 }
 

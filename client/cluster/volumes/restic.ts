@@ -36,7 +36,7 @@ export interface Repository {
   readonly title: string;
   /** Runs restic, and returns its output. */
   read(...args: string[]): Promise<string>;
-  /** Runs restic, and unpacks its output beside the data of a volume. @throws CutOffArchive */
+  /** Runs restic, and unpacks its output beside the data of a volume. */
   unpack(cluster: DeployedCluster, volume: HeldVolume, ...args: string[]): Promise<void>;
 }
 

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { UploadManifest, UploadPreview } from "../../../lib/contracts/upload-format";
+import type { UploadCheck, UploadManifest, UploadPreview } from "../../../lib/contracts/upload-format";
 import { metadataOf } from "../../stacks/resource-metadata";
 import type { Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
@@ -103,7 +103,7 @@ export async function repeatUploads(
     }
     try {
       const session = new UploadSession(cluster, host, directory);
-      if ((await session.ask("check")) !== "outdated") continue;
+      if (!(JSON.parse(await session.ask("check")) as UploadCheck).isOutdated) continue;
       await session.upload();
       await session.ask("settle");
     } catch (error) {

@@ -1,9 +1,10 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
+import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
 import { COMMAND } from "../../terminal/command-name";
 import { print, warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
-import { feed, outputOf, startDetachedScript, startScript, type Stream } from "../ssh/stream";
+import { feed, outputOf, type ProgramError, startDetachedScript, startScript, type Stream } from "../ssh/stream";
 import type { Identity } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
 import { type Listing, type Marked, namesOfSwitch } from "./old-data";
@@ -15,9 +16,6 @@ export interface HeldVolume extends DeployedVolume {
   /** Identifies the holder to the script. */
   readonly operation: string;
 }
-
-/** An archive has ended before its end marker, so nothing was unpacked. */
-export class CutOffArchive extends Error {}
 
 /** Starts the script `volume-data` on an agent. */
 export function startVolumeData(cluster: DeployedCluster, host: string, ...args: string[]): Stream {
@@ -62,27 +60,19 @@ export async function listingOf(
   return { now: Number(now), names };
 }
 
-/**
- * Unpacks a tar archive beside the data of a volume. The end of the lock removes it again, unless it has become the data.
- *
- * @throws CutOffArchive
- */
+/** Unpacks a tar archive beside the data of a volume. The end of the lock removes it again, unless it has become the data. */
 export async function unpack(
   cluster: DeployedCluster,
   volume: HeldVolume,
   archive: AsyncIterable<Buffer>,
 ): Promise<void> {
   const { host, folder, operation } = volume;
-  requireWhole(volume, await feed(archive, startVolumeData(cluster, host, "unpack", folder, operation)));
+  await feed(archive, startVolumeData(cluster, host, "unpack", folder, operation));
 }
 
-/**
- * @param verdict the output of the script's steps `unpack` and `fetch`
- * @throws CutOffArchive
- */
-export function requireWhole({ name }: DeployedVolume, verdict: string): void {
-  if (verdict.trim() !== "whole")
-    throw new CutOffArchive(`the archive for ${name} is cut off, so its data is unchanged`);
+/** Whether the script's step `unpack` or `fetch` has failed because the archive has ended before its end marker. */
+export function isCutOffArchive(error: unknown): boolean {
+  return (error as ProgramError).exitCode === EXIT_CODES.cutOff;
 }
 
 /** The parts of a switch that differ between its users. */

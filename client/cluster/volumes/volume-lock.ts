@@ -18,6 +18,12 @@ export type OperationKind = "backup" | "restore" | "recovery" | "move";
 /** How often the session hears from this process, in milliseconds. It gives the lock up after two silent minutes. */
 const ALIVE_MS = 20_000;
 
+/** The answer of the script's step `keep-turn`. */
+interface Turn {
+  readonly isHeld?: boolean;
+  readonly holder?: OperationKind | "";
+}
+
 /** An operation on volumes. */
 export interface Operation {
   readonly kind: OperationKind;
@@ -42,11 +48,11 @@ export async function holdingVolume<T>(
     const session = startLockSession(cluster, held);
     const alive = setInterval(() => session.input.write("\n"), ALIVE_MS);
     try {
-      const answer = await firstLine(session.output);
-      if (answer === "held") return await work(held);
+      const { isHeld, holder } = JSON.parse((await firstLine(session.output)) || "{}") as Turn;
+      if (isHeld) return await work(held);
       await session.ended;
       // An operation that is cleaning up has no name any more.
-      const [, other] = /^busy ([a-z]+)-/.exec(answer) ?? [];
+      const other = holder || undefined;
       if (other !== undefined && other !== "backup" && kind !== "backup")
         throw new Error(
           `a ${other} of ${volume.name} is running; wait until it has ended, and run this command again`,

@@ -9,7 +9,7 @@ import type { Local } from "./three-way";
  * - `preview` prints an `UploadPreview`, and changes nothing.
  * - `survey` prints the `Part`s that the agent lacks.
  * - `send` has these parts, and puts the files in place.
- * - `check` prints `outdated` unless the agent has this version.
+ * - `check` prints an `UploadCheck`.
  * - `undo` goes back to the files of the last `settle`.
  */
 export const VERBS = ["preview", "survey", "send", "check", "undo", "settle"] as const;

@@ -6,12 +6,18 @@ import type { TaskSpec } from "../../../../lib/contracts/task-spec";
 
 export function installationOf(input: TaskInstallation): Omit<Installation, "generation"> & DeployOptions {
   const { name, owner, archiveFile, secretFiles, hasHeldSecrets, staysStopped } = input;
-  const spec = JSON.parse(input.spec.join("")) as TaskSpec;
+  const spec = parsed<TaskSpec>(
+    input.spec.join(""),
+    `the definition of ${name} is not valid JSON; check the values that Terraform fills in for quotes and backslashes`,
+  );
   const secrets = Object.fromEntries(
     secretFiles.map(([quoted, file]) => [JSON.parse(quoted) as string, readSecret(quoted, file)]),
   );
   const archive = archiveFile === undefined ? undefined : readSynthesized(archiveFile);
-  const pulls = (JSON.parse(process.env[PINS_VARIABLE] || "{}") as Record<string, string[]>)[name];
+  const pulls = parsed<Record<string, string[]> | null>(
+    process.env[PINS_VARIABLE] || "{}",
+    `${PINS_VARIABLE} is not valid JSON; unset it, because only the command cdktf-mesos sets it`,
+  )?.[name];
   return {
     name,
     owner,
@@ -20,6 +26,15 @@ export function installationOf(input: TaskInstallation): Omit<Installation, "gen
     staysStopped,
     pulls: Array.isArray(pulls) ? pulls : undefined,
   };
+}
+
+/** Node's own error would quote the text. */
+function parsed<T>(json: string, problem: string): T {
+  try {
+    return JSON.parse(json) as T;
+  } catch {
+    throw new Error(problem);
+  }
 }
 
 function readSynthesized(file: string): string {

@@ -1,4 +1,5 @@
 /** The steps of a destroy on the masters. Each succeeds if it reaches at least one master and fails on none, or if all are gone. */
+import { oldDrain, oldRelease, oldUninstall } from "../../../../cli/migration/old-removals";
 import type { DeployStepInputs } from "../../../../lib/contracts/deploy-steps";
 import type { Successor } from "../../../../lib/contracts/requests/deploys";
 import type { TaskElsewhere } from "../../../../lib/contracts/resource-metadata";
@@ -9,7 +10,6 @@ import { report } from "../report";
 import { mayBeDestroy } from "../terraform-run";
 import { type Connection, withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
-import { oldDrain, oldRelease, oldUninstall } from "./old-masters";
 
 export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void> {
   const { root, name, owner } = input;

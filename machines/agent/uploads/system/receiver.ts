@@ -9,7 +9,7 @@ import {
   sizeOf,
   sizeText,
   type UploadEntry,
-  type UploadPreview,
+  type UploadCheck, type UploadPreview,
 } from "../../../../lib/contracts/upload-format";
 import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";
@@ -32,7 +32,7 @@ export async function receive(): Promise<void> {
   const input = new Input(process.stdin.pipe(createGunzip({ chunkSize: 1 << 18 })), BROKEN, IDLE_MS);
   const request = JSON.parse(await input.line()) as Request;
   const answer = await new Receiver(request, input).answer();
-  if (answer !== undefined) console.log(typeof answer === "string" ? answer : JSON.stringify(answer));
+  if (answer !== undefined) console.log(JSON.stringify(answer));
 }
 
 class Receiver {
@@ -59,7 +59,7 @@ class Receiver {
         this.say(
           `not uploaded yet, because the volume ${basename(folder)} waits for its data; see: npx cdktf-mesos status`,
         );
-      return verb === "survey" ? [] : undefined;
+      return verb === "survey" ? [] : verb === "check" ? { isOutdated: false } : undefined;
     }
     store.open(new VolumeTree(`${folder}/data`));
     return this[verb]();
@@ -70,8 +70,8 @@ class Receiver {
     return { changes: changesText(steps), conflicts: conflictLines(this.request, conflicts) };
   }
 
-  private check(): string {
-    return this.store.version() === this.request.version ? "current" : "outdated";
+  private check(): UploadCheck {
+    return { isOutdated: this.store.version() !== this.request.version };
   }
 
   private settle(): void {

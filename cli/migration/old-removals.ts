@@ -1,6 +1,6 @@
 /** The commands of a destroy for masters of the formats 1 to 6. They do nothing on one that was replaced, or never got a launcher. */
-import type { Owner, Successor } from "../../../../lib/contracts/requests/deploys";
-import { shellWord } from "../../../../lib/contracts/shell-word";
+import type { Owner, Successor } from "../../lib/contracts/requests/deploys";
+import { shellWord } from "../../lib/contracts/shell-word";
 
 /** Runs the first of some entry points that the master has. */
 function firstOf(root: string, ...calls: readonly (readonly string[])[]): string {
