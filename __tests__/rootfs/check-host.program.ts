@@ -1,3 +1,4 @@
+import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -155,7 +156,7 @@ describe("check-host", () => {
 
     expect(await sandbox.run(sandbox.path(SCRIPT), [sandbox.path("settings")], { USER: "me" })).toMatchObject(
       {
-        code: 1,
+        code: EXIT_CODES.unfitHost,
         stderr: expect.stringContaining(words),
       },
     );

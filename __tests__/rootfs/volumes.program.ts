@@ -1,3 +1,4 @@
+import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -147,7 +148,7 @@ describe("volumes", () => {
       sandbox.node("volumes", "offer", "require", `volume-${name}@nas:${folder}`);
 
     expect(await offer("a")).toMatchObject({
-      code: 1,
+      code: EXIT_CODES.missingVolume,
       stderr: expect.stringContaining("db is missing on this host"),
     });
     mkdirSync(folder, { recursive: true });

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline/promises";
 import { keepingCopy } from "../../client/cluster/state-copy";
 import { print } from "../../client/terminal/print";
 import { withConstructPaths } from "../../client/stacks/construct-paths";
-import { stepEventIn } from "../../client/terraform/apply-line";
+import { applyLine } from "../../client/terraform/apply-line";
 import { untilStopped } from "../../client/terraform/safe-stop";
 import { startProgress } from "./progress";
 import { sendRawLine } from "./progress/raw-lines";
@@ -73,17 +73,13 @@ async function applyWithProgress(
   const { signal, tell } = stop;
   // Ctrl-C also ends the reader of a pipe, such as tee
   if (process.stdout.isTTY) stop.tell = display.tell;
+  const isOfInterrupt = connectionLines();
   let isDone = false;
   try {
     await runner.apply(planned.plan ?? {}, {
       signal,
       onLine: (line) => {
-        // the interrupt has ended ssh too, which is no news about the machine
-        if (
-          signal.aborted &&
-          (stepEventIn(line)?.isOfConnection ?? /could not be reached at |trying again in /.test(line))
-        )
-          return;
+        if (signal.aborted && isOfInterrupt(line)) return;
         display.hear(line);
         sendRawLine(line);
         onLine?.(line);
@@ -95,6 +91,17 @@ async function applyWithProgress(
     Object.assign(stop, { tell, applying: undefined });
     display.end(isDone ? "done" : signal.aborted ? "stopped" : "failed");
   }
+}
+
+/** An interrupt ends ssh too, which is no news about the machine. The result finds the lines of the steps that have lost a connection. */
+function connectionLines(): (line: string) => boolean {
+  const cutOff = new Set<string>();
+  return (text) => {
+    const line = applyLine(text);
+    if (line?.kind !== "event") return line?.kind === "output" && cutOff.has(line.address);
+    if (line.event.isOfConnection) cutOff.add(line.address);
+    return line.event.isOfConnection === true;
+  };
 }
 
 /** The same outside of a session, for a plan of `StackRunner.withPlan`. It does nothing if the plan has no changes. */

@@ -6,7 +6,7 @@ import { shellWord } from "../../lib/contracts/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";
 import { commandLine } from "./failure";
-import { refuseBlankHosts } from "./failure/lost-hosts";
+import { withLosses } from "./failure/lost-hosts";
 import { JobRoom } from "./job-room";
 import { refuseInterruptedReplacement } from "./machines/hand-over";
 import { moveStates } from "./move-states";
@@ -124,8 +124,7 @@ export async function deployStacks(
       const planned = await (early.take(runner) ?? planner.first(runner));
       const completed = await planner.completed(runner, planned);
       await deployPlan(runner, completed).catch(async (error: unknown) => {
-        if (error instanceof TerraformFailure) await refuseBlankHosts(completed, signal);
-        throw error;
+        throw error instanceof TerraformFailure ? await withLosses(error, completed, signal) : error;
       });
       deployed.push({ ...completed, only: choice.services.get(runner.name) });
     }

@@ -4,7 +4,7 @@ import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/reques
 import type { BackupCommand } from "../../lib/contracts/requests/reports";
 import type { ReplicaStatus } from "../../lib/contracts/requests/status";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../client/cluster/launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../../client/cluster/launcher/entry-point";
 import { hasNoLauncher } from "../../client/cluster/launcher/entry-point";
 import type { Ask } from "../../client/cluster/launcher/masters";
 import { LauncherError } from "../../client/cluster/launcher/session";
@@ -118,4 +118,9 @@ function withHealth(replicas: readonly ReplicaStatus[]): ReplicaStatus[] {
       ...task,
     })),
   }));
+}
+
+/** Command line that runs a script of the launcher on a master. */
+export function launcherScript(name: string, ...args: readonly string[]): string {
+  return ["sudo", `${LAUNCHER_DIRECTORY}/bin/${name}`, ...args].join(" ");
 }

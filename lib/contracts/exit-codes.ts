@@ -1,14 +1,14 @@
-/** The exit codes by which our scripts on machines report a cause. */
+/** The exit codes by which our scripts on machines report a cause. They avoid those of restic, which `volume-data` passes on. */
 
 export const EXIT_CODES = {
   /** `volume-data`: the agent has no room for a copy of the volume. */
-  noRoom: 10,
+  noRoom: 80,
   /** `volume-data`: it has none for the copy of any volume. */
-  diskFull: 11,
+  diskFull: 81,
   /** `volume-data`: an archive has ended before its end marker, so nothing was unpacked. */
-  cutOff: 12,
+  cutOff: 82,
   /** `volumes`: the folder of a deployed volume is gone. */
-  missingVolume: 13,
+  missingVolume: 83,
   /** `check-host`: the host cannot become a node, and has none of our scripts. */
-  unfitHost: 14,
+  unfitHost: 84,
 } as const;

@@ -3,6 +3,9 @@
 /** Path of the file that passes settings to all scripts on a node. */
 export const NODE_ENV_PATH = "/etc/cdktf-mesos/node.env";
 
+/** A unit on each master that runs nothing. Its `ExecStart` is `FOLDER/bin/run-task`, by which clients find the launcher in any format. */
+export const FOLDER_UNIT = "mesos-task@.service";
+
 /** Folder of the secrets in a project. Each has its own file, because Terraform 1.13 refuses a file that changes after it was read. */
 export const SECRETS_FOLDER = ".cluster-secrets";
 

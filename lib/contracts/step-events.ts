@@ -6,14 +6,21 @@ export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
 /** Every text that a step passes on is inside an event, so no task's output can begin a line with this. */
 const MARK = "cdktf-mesos-event:";
 
+/** Terraform's `remote-exec` runs our scripts on machines, so they are no steps. They begin a report of success with the state `ok`. */
+export function isSuccessLine(line: string): boolean {
+  return /^ok {2,}\S/.test(line);
+}
+
 /** A step's progress report for our command. */
 export interface StepEvent {
   /** Lines for people. Programs must not read them. */
   readonly text?: string;
   /** Whether the text matters only in a full log, or after a failure. */
   readonly isRoutine?: boolean;
-  /** Whether the text is about a lost connection. */
+  /** Whether a connection was lost. Any text is about that. */
   readonly isOfConnection?: boolean;
+  /** Whether a host shows another key, or cannot be reached for its removal, as after a reinstallation or a loss. */
+  readonly missesHost?: boolean;
   /** The step's current activity, like `pulling the image`. */
   readonly step?: string;
   /** The last word once all is done, if it is not the planned one. */

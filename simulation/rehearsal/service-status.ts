@@ -1,4 +1,4 @@
-import { LAUNCHER_DIRECTORY } from "../../client/cluster/launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../../client/cluster/launcher/entry-point";
 import type { Rehearsal } from "./index";
 
 /** State of one replica of a service, from the machine that looks after it. */

@@ -4,7 +4,7 @@ import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
 import { type EditOptions, effectLines, refuseEdits } from "../../../cli/deploy/machines/other-edits";
-import { scriptEvent } from "../../../cli/deploy/progress/script-reader";
+import { scriptEvent } from "../../../cli/deploy/progress/tracker";
 import type { Template } from "../../../client/stacks/template";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { importedCluster, testCluster } from "../../support/stacks";

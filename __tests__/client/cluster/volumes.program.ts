@@ -303,7 +303,11 @@ describe("the script volume-data", () => {
   it("gives the lock to a restore although the volume's disk fails", async () => {
     box.command("rm", `[[ $* != *'${folder}'* ]] || { echo 'Input/output error' >&2; exit 1; }`);
 
-    expect(await run("keep-turn", folder, "restore-1")).toEqual({ code: 0, stdout: '{"isHeld":true}\n', stderr: "" });
+    expect(await run("keep-turn", folder, "restore-1")).toEqual({
+      code: 0,
+      stdout: '{"isHeld":true}\n',
+      stderr: "",
+    });
   });
 
   it("prints no copy if its task is resumed meanwhile", async () => {

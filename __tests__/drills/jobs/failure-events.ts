@@ -5,7 +5,7 @@ import type { LabMachine } from "../../../simulation/lab";
 import { controlGroups } from "../../../simulation/lab/control-groups";
 import { groupOf } from "../../../simulation/lab/control-group-name";
 import { within } from "../../../simulation/lab/within";
-import { launcherScript } from "../../../client/cluster/launcher-directory";
+import { launcherScript } from "../../../cli/migration/old-launcher";
 import { CUT, UNCUT } from "../recovery/recoveries";
 import type { Drill } from "../harness";
 import { LAUNCHER, mustSucceed, runScript } from "../lab-cluster";

@@ -4,7 +4,7 @@ import type { Lab, LabMachine } from "../../../simulation/lab";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { within } from "../../../simulation/lab/within";
 import type { CommandRun } from "../../../simulation/project/command-run";
-import { launcherScript } from "../../../client/cluster/launcher-directory";
+import { launcherScript } from "../../../cli/migration/old-launcher";
 import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import type { RunOptions, SimulatedProject } from "../../../simulation/project/simulated-project";
 import type { JobState } from "../../../client/cluster/jobs";

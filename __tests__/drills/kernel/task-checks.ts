@@ -1,5 +1,5 @@
 import { within } from "../../../simulation/lab/within";
-import { launcherScript } from "../../../client/cluster/launcher-directory";
+import { launcherScript } from "../../../cli/migration/old-launcher";
 import { restartWithoutRegistry } from "../images/without-registry";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";

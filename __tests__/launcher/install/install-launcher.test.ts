@@ -10,7 +10,7 @@ describe("install-launcher on a new master", () => {
     expect(await master.installLauncher()).toEqual({
       code: 0,
       stdout: "",
-      stderr: `install-launcher: installed in ${ROOT}\n`,
+      stderr: "",
     });
 
     expect(files.list(`${ROOT}/bin`)).toEqual(["api", "fetch-secrets", "status", "stop-task"]);

@@ -1,4 +1,5 @@
 import type { Template } from "../../../client/stacks/template";
+import type { VariableOptions } from "../../../client/terraform/variables";
 
 /** One reason for a failure. */
 export interface Cause {
@@ -13,12 +14,17 @@ export interface Cause {
   readonly only?: readonly string[];
   /** Whether the details are output of a script, which the progress or `--verbose` shows too. */
   readonly isScript?: boolean;
+  /** Set if it may come from the loss of a host, or comes from that of a volume. */
+  readonly loss?: "host" | "volume";
 }
 
 /** A command that has failed in a stack. */
 export interface FailedCommand {
   /** The command line that repeats it. */
   readonly again: string;
+  /** Its name, like `deploy`, and its options, if it works on stacks. */
+  readonly command?: string;
+  readonly options?: VariableOptions;
   /** The stack's folder, as the user would type it. */
   readonly folder: string;
   readonly template: Template;

@@ -3,6 +3,7 @@ import * as path from "node:path";
 import { program } from "commander";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import { hasStack, readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
+import { allStepsOf } from "../../../client/stacks/template";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { naturalOrder } from "../../../client/terminal/natural-order";
 import { printable } from "../../../client/terminal/printable";
@@ -56,7 +57,8 @@ export function commandLine(
 /** Replaces a failure of Terraform with an error that explains it. Any other error stays as it is. */
 export function explained(error: unknown, { project, names, options }: Invocation): unknown {
   if (!(error instanceof TerraformFailure)) return error;
-  const text = explain(error, failedCommand(project, error, commandLine(names, options)));
+  const failed = failedCommand(project, error, commandLine(names, options));
+  const text = explain(error, { ...failed, command: program.args[0] ?? "deploy", options });
   // the progress has shown the errors of an apply
   const own = options.verbose && error.command !== "apply" ? `${error.message}\n\n` : "";
   return new Error(`${own}${text}`, { cause: error });
@@ -81,7 +83,8 @@ function failedCommand(project: string, { stackName }: TerraformFailure, again: 
 }
 
 /** The text with which a failed command ends. It has every error of Terraform, also those that it does not recognize. */
-export function explain({ stackName, command, run }: TerraformFailure, failed: FailedCommand): string {
+export function explain(failure: TerraformFailure, failed: FailedCommand): string {
+  const { stackName, command, run } = failure;
   const roles = new Roles(failed.template);
   const outputs = scriptOutputs(run.output);
   // The error of a script repeats its output, in which a line may look like the heading of another error.
@@ -93,7 +96,10 @@ export function explain({ stackName, command, run }: TerraformFailure, failed: F
         knownCause(error, failed) ?? scriptCause(error, outputs, roles, failed) ?? otherCause(error, roles),
     ),
   );
-  causes.push(...lossAdvice(run.output, failed));
+  if (failed.command === "deploy" && allStepsOf(failed.template).some(({ name }) => name === "clean-host")) {
+    const { var: values, varFile } = failed.options ?? {};
+    causes.push(...lossAdvice(failure, causes, commandLine([], { var: values, varFile }, "recover")));
+  }
   const brief = new Set(causes.filter(({ isScript }) => isScript).slice(DETAILED));
   const shown = causes.filter((cause) => !brief.has(cause));
   const next = new Set([...shown.flatMap((cause) => cause.next ?? []), failed.again]);

@@ -1,4 +1,3 @@
-import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../../client/terraform/backend-errors";
 import { terraformIn } from "../../../client/terraform/command-text";
@@ -40,7 +39,7 @@ export function knownCause(error: Diagnostic, failed: FailedCommand): Cause | un
 function changedHostKey({ detail }: Diagnostic): Cause | undefined {
   if (!detail.join(" ").includes("knownhosts: key mismatch")) return undefined;
   return {
-    text: `a machine ${CHANGED_HOST_KEY}; nothing was sent to it`,
+    text: "a machine has a different host key than the recorded one; nothing was sent to it",
     next: ["npx cdktf-mesos accept-host-key"],
   };
 }
@@ -93,10 +92,10 @@ function heldLock({ detail }: Diagnostic, { folder, template }: FailedCommand): 
   };
 }
 
-function changedBackend(_: Diagnostic, { again }: FailedCommand): Cause {
+function changedBackend(_: Diagnostic, { again, command = "" }: FailedCommand): Cause {
   return {
     text: "the backend that keeps the state has changed; undo that change, or move the state there",
-    only: /\b(?:deploy|diff|destroy)\b/.test(again)
+    only: ["deploy", "diff", "destroy"].includes(command)
       ? [`${again} --migrate-state`]
       : ["npx cdktf-mesos deploy --migrate-state", again],
   };

@@ -1,4 +1,5 @@
-import type { StepEvent } from "../../../lib/contracts/step-events";
+import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
+import { isSuccessLine, type StepEvent, withEventTexts } from "../../../lib/contracts/step-events";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
@@ -54,6 +55,8 @@ export function scriptCause(
   const cluster =
     hasSeveralClusters && role?.cluster !== undefined ? ` --cluster ${shellWord(role.cluster)}` : "";
   const step = isRemoval ? role?.delete : role?.create;
+  const { exitCode, details } = endOf(lines, detail);
+  const isUnfit = exitCode === EXIT_CODES.unfitHost;
   return {
     names: [
       role === undefined ? roles.pathOf(address) : `${role.kind === "image" ? "image " : ""}${role.name}`,
@@ -62,12 +65,18 @@ export function scriptCause(
       ? { text: failure.reason, details: [...failure.details, ...aftermath] }
       : {
           text: step === undefined ? "its script has failed" : `failed while ${step}`,
-          details: failure && "job" in failure ? jobOutput(failure.job, events) : lastOutput(lines, detail),
+          details: failure && "job" in failure ? jobOutput(failure.job, events) : details,
         }),
-    next: (role === undefined || isRemoval ? [] : commandsFor(role, lines, events)).map(
+    next: (role === undefined || isRemoval || isUnfit ? [] : commandsFor(role, events)).map(
       (command) => `npx ${COMMAND}${cluster} ${command}`,
     ),
     isScript: true,
+    loss:
+      exitCode === EXIT_CODES.missingVolume
+        ? "volume"
+        : events.some((one) => one.missesHost)
+          ? "host"
+          : undefined,
   };
 }
 
@@ -86,25 +95,26 @@ function jobOutput(name: string, events: readonly StepEvent[]): string[] {
  *
  * @param detail of Terraform's error, which has the whole command, and the output too if that was suppressed
  */
-function lastOutput(lines: readonly string[], detail: readonly string[]): string[] {
+function endOf(lines: readonly string[], detail: readonly string[]): { exitCode: number; details: string[] } {
   const text = detail.join("\n");
   const [, reason, output = ""] =
     /^Error running command '.*?': ((?:exit status|signal:|exec:|fork\/exec|chdir) .*?)\.\sOutput:\s?(.*)$/s.exec(
       text,
     ) ?? [];
   const why = reason ?? text.replace(/^error executing "[^"]*":\s/, "");
-  const all = (lines.length > 0 ? lines : output.split("\n")).filter(
-    (line) => !/^(?:ok {2,}\S|$)/.test(line),
+  const all = (lines.length > 0 ? lines : output.split("\n").flatMap(withEventTexts)).filter(
+    (line) => line !== "" && !isSuccessLine(line),
   );
-  const isExitCode = /^(?:exit|Process exited with) status \d+$/.test(why);
-  return [...all.slice(-LAST_LINES), ...(isExitCode && all.length > 0 ? [] : why.split("\n"))];
+  const exitCode = Number(/^(?:exit|Process exited with) status (\d+)$/.exec(why)?.[1]);
+  return {
+    exitCode,
+    details: [...all.slice(-LAST_LINES), ...(exitCode && all.length > 0 ? [] : why.split("\n"))],
+  };
 }
 
-function commandsFor({ kind, name }: Role, lines: readonly string[], events: readonly StepEvent[]): string[] {
+function commandsFor({ kind, name }: Role, events: readonly StepEvent[]): string[] {
   const word = shellWord(name);
   if (events.some(({ failure }) => failure && "hasOldAgents" in failure)) return ["renew"];
-  // a host that was refused has none of our scripts
-  if (lines.some((line) => /^check-host: (?!warning)/.test(line))) return [];
   // without a verdict, it has not reached the launcher, and neither would these commands
   const hasRun = events.some(({ failure }) => failure !== undefined);
   // the last lines are now those of the previous version; a rehearsal keeps no older ones

@@ -1,4 +1,4 @@
-import type { StepEvent } from "../../../lib/contracts/step-events";
+import { isSuccessLine, type StepEvent } from "../../../lib/contracts/step-events";
 import { naturalOrder } from "../../../client/terminal/natural-order";
 import { printable } from "../../../client/terminal/printable";
 import type { ResourceChange, Values } from "../../../client/terraform/plan";
@@ -8,7 +8,6 @@ import { declaredElsewhere, isDestroy } from "../summary/moves";
 import { stoppedBy } from "../summary/tasks";
 import type { Action, ApplyLine } from "../../../client/terraform/apply-line";
 import { KINDS, type Role, Roles } from "./roles";
-import { scriptEvent } from "./script-reader";
 
 /** A line of progress. */
 export interface Row {
@@ -206,6 +205,12 @@ export class Tracker {
       row.ended = outcome === "failed" ? heardAt : this.now();
     }
   }
+}
+
+/** The event for a line that is none. One that is not known is a message, so that no warning is lost. */
+export function scriptEvent(text: string): StepEvent {
+  // Our scripts reload systemd when that is needed. Newer versions of systemctl also print this after each `enable --no-reload`.
+  return isSuccessLine(text) || /^Warning: The unit file, .* changed on disk\./.test(text) ? {} : { text };
 }
 
 /** A service keeps running if only its masters or the cluster's `repair` have changed, so its step is not "starting". */

@@ -1,9 +1,8 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
-import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
-import { LAUNCHER_DIRECTORY } from "../../../client/cluster/launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../../../client/cluster/launcher/entry-point";
 import type { Masters } from "../../../client/cluster/launcher/masters";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { shownNames } from "../../../client/cluster/nodes";
@@ -50,13 +49,8 @@ async function faultOf(
   { host, code, message, isMissed }: LauncherError,
 ): Promise<Omit<MasterAnswer, "name">> {
   const error = message.split("\n").at(-1);
-  if (isMissed)
-    return { fault: message.includes(CHANGED_HOST_KEY) ? "changed-host-key" : "unreachable", error };
-  if (code === "no-leader") return { fault: code, error };
-  const { stdout } = await onHost(
-    cluster,
-    host,
-    `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ] || echo blank`,
-  );
-  return stdout.includes("blank") ? { fault: "blank" } : { fault: "no-launcher", error };
+  if (code === "no-leader" || code === "changed-host-key") return { fault: code, error };
+  if (isMissed) return { fault: "unreachable", error };
+  const { status } = await onHost(cluster, host, `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ]`);
+  return status === 1 ? { fault: "blank" } : { fault: "no-launcher", error };
 }

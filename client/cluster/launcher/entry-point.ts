@@ -1,6 +1,12 @@
 /** Starts `bin/api` on a master. */
+import { FOLDER_UNIT } from "../../../lib/contracts/file-paths";
 import { LIGHT_OPTION } from "../../../lib/contracts/requests/messages";
 import type { ChannelListener } from "./session";
+
+/** Shell expression for the launcher's folder on a master. The property `directory` of the constructs moves it. */
+export const LAUNCHER_DIRECTORY =
+  `"$(grep --only-matching --perl-regexp "^ExecStart=\\K/.*(?=/bin/run-task )" /etc/systemd/system/${FOLDER_UNIT} 2>/dev/null` +
+  ' || echo /opt/cdktf-mesos/launcher)"';
 
 /** Exit code of a master without the entry point. */
 const NO_ENTRY_POINT = 127;

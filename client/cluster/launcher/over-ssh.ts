@@ -1,10 +1,9 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
 import type { DeployedCluster } from "../deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "../launcher-directory";
 import { onHost } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
-import { apiCommand, endOfChannel } from "./entry-point";
+import { apiCommand, endOfChannel, LAUNCHER_DIRECTORY } from "./entry-point";
 import type { OpenChannel } from "./session";
 
 /**
@@ -24,8 +23,9 @@ export function overSsh(cluster: DeployedCluster, { isDetached = false } = {}): 
     const onStart = (started: ChildProcessWithoutNullStreams): void => ((ssh = started), apply());
     const options = { onStart, onLine: to.line, keepsInputOpen: true, detached: isDetached };
     onHost(cluster, host, apiCommand(LAUNCHER_DIRECTORY), options).then(
-      ({ status, stderr }) => {
-        if (status === SSH_COULD_NOT_CONNECT) to.ended("unreachable", stderr || "Connection closed");
+      ({ status, stderr, hasChangedKey }) => {
+        if (hasChangedKey) to.ended("changed-host-key", stderr);
+        else if (status === SSH_COULD_NOT_CONNECT) to.ended("unreachable", stderr || "Connection closed");
         else to.ended(...endOfChannel(status, stderr));
       },
       (error: Error) => to.ended("unreachable", error.message),

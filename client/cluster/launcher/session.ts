@@ -12,6 +12,8 @@ import type {
 export type ConnectionFault =
   /** The login has failed. The request was not sent. */
   | "unreachable"
+  /** The same, because ssh has refused the master's host key. */
+  | "changed-host-key"
   /** The master has no launcher with this interface. The request was not sent. */
   | "no-launcher"
   /** The connection has ended after the request was sent. The launcher finishes what it has received. */
@@ -28,7 +30,7 @@ export class LauncherError extends Error {
 
   /** Whether the connection is at fault, and not the launcher. */
   public get isMissed(): boolean {
-    return this.code === "unreachable" || this.code === "lost";
+    return ["unreachable", "changed-host-key", "lost"].includes(this.code);
   }
 }
 
@@ -54,7 +56,7 @@ export interface Channel {
 export interface ChannelListener {
   line(text: string): void;
   /** Called once, after the last line. `failed` means that the entry point itself has ended. */
-  ended(fault: "unreachable" | "no-launcher" | "failed", message: string): void;
+  ended(fault: Exclude<ConnectionFault, "lost"> | "failed", message: string): void;
 }
 
 export type OpenChannel = (host: string, to: ChannelListener) => Channel;

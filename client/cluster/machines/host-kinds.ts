@@ -1,6 +1,6 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { DeployedCluster } from "../deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "../launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../launcher/entry-point";
 import { onEach } from "../ssh/run";
 
 /** The result of asking a host which cluster it belongs to. */

@@ -1,6 +1,5 @@
 /** Explains that ssh has refused the host key of a machine. */
 import { spawnSync } from "node:child_process";
-import { CHANGED_HOST_KEY } from "../../../lib/contracts/script-lines";
 import { COMMAND } from "../../terminal/command-name";
 import { warn } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
@@ -55,7 +54,7 @@ export function explainedRefusal(stderr: string): string {
 
 function differs(record: string): string {
   const isOfUser = recordText(record) === "" && recordText(`.known/${record}`) !== "";
-  return `${record} ${CHANGED_HOST_KEY}${isOfUser ? " in ~/.ssh/known_hosts" : ""}`;
+  return `${record} has a different host key than the recorded one${isOfUser ? " in ~/.ssh/known_hosts" : ""}`;
 }
 
 function howToAccept(record: string): string {

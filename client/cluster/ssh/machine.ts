@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
 import type { KeyAgent } from "../deployed-cluster";
+import { report } from "../steps/report";
 import { explainRefusal, type Refusal, refusalIn } from "./changed-host-key";
 import type { Route } from "./login";
 import { NO_SHELL } from "./login-shell";
@@ -191,8 +192,10 @@ export class Machine {
     const refusal = refusalIn(log);
     if (refusal === undefined) {
       const message = `${this.record} could not be reached at ${this.address}: ${reasonOf(session) || "the connection broke"}`;
+      report({ isOfConnection: true });
       return { ...session, isLost: true, failure: { kind: "unreachable", message } };
     }
+    report({ missesHost: true });
     if (refusal.record === this.record) noteRoute(this.route);
     const [message, successor] = [explainRefusal(refusal), this.successorIn(refusal)];
     return { ...session, isLost: false, failure: { kind: "host-key", message, refusal, successor } };

@@ -5,7 +5,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { NotDeployed } from "../not-deployed";
-import { explainedRefusal } from "./changed-host-key";
+import { explainedRefusal, refusalIn } from "./changed-host-key";
 import { RAN_NOTHING, runSession, runSessionSync, type Session, type SessionOptions } from "./session";
 import { NO_SHELL } from "./login-shell";
 import { NO_SOCKET, socketIn, stopSharing } from "./sharing";
@@ -18,6 +18,8 @@ export interface RemoteRun {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
+  /** Set if ssh has refused its host key. */
+  readonly hasChangedKey?: true;
 }
 
 const PROXY_ENDED = /Connection closed by UNKNOWN|_exchange_identification: Connection closed/;
@@ -69,7 +71,8 @@ function resultOn(host: string, login: readonly string[], session: Session): Rem
   const hint = greeting === undefined && status === RAN_NOTHING ? NO_SHELL : "";
   // If a shared connection breaks, ssh gives no reason.
   const reason = isLost && socketIn(login) ? "Connection closed" : "";
-  return { host, status, stdout, stderr: (explainedRefusal(log) + stderr + hint).trim() || reason };
+  const run = { host, status, stdout, stderr: (explainedRefusal(log) + stderr + hint).trim() || reason };
+  return isLost && refusalIn(log) ? { ...run, hasChangedKey: true } : run;
 }
 
 /**

@@ -1,13 +1,14 @@
 /** Removes the node from a host that leaves its cluster or is set up again. It fails if it cannot, so that no node is left behind unnoticed. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
+import { FOLDER_UNIT, NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { type Machine, type Outcome, wasReplaced } from "../ssh/machine";
 import { recordFile } from "../ssh/records";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
 import { connectOne } from "./connect";
+import { report } from "./report";
 
 /** The files that deploys have left in the user's home. */
 const LEFT =
@@ -16,8 +17,7 @@ const LEFT =
 /** Exit code for a node of another cluster. */
 const FOREIGN = 90;
 
-const IS_USED =
-  "[ -e /etc/systemd/system/mesos-task@.service ] || sudo test -e /etc/cdktf-mesos/secrets/cluster || grep -qsx mesos-executor /proc/[0-9]*/comm";
+const IS_USED = `[ -e /etc/systemd/system/${FOLDER_UNIT} ] || sudo test -e /etc/cdktf-mesos/secrets/cluster || grep -qsx mesos-executor /proc/[0-9]*/comm`;
 
 export async function cleanHost({ access, root, clusters }: StepInputs["clean-host"]): Promise<void> {
   const host = await connectOne(access);
@@ -46,6 +46,7 @@ export async function cleanHost({ access, root, clusters }: StepInputs["clean-ho
   if (status !== SSH_COULD_NOT_CONNECT)
     throw new Error(`the node on ${address} could not be removed, see above; run this again`);
   if (host.isGone) return progress(`${address} does not come back, so its node is not removed`);
+  report({ missesHost: true });
   throw new Error(
     [
       `The node on ${address} was not removed. Run this again once the host can be reached.`,

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { progress } from "../../terminal/print";
 import type { Outcome } from "../ssh/machine";
 import { isAlive } from "../ssh/run-sharing";
+import { report } from "./report";
 import { terraformPid } from "./terraform-run";
 
 /** Long enough for a reboot. */
@@ -14,7 +15,7 @@ export async function whileRebooting(machine: string, work: () => Promise<Outcom
     const outcome = await work();
     if (!outcome.isLost || tries === TRIES || !isAlive(terraformPid())) return outcome;
     if (outcome.failure) progress(outcome.failure.message);
-    progress(`trying again in ${PAUSE_SEC} s, as ${machine} may be rebooting`);
+    report({ text: `trying again in ${PAUSE_SEC} s, as ${machine} may be rebooting`, isOfConnection: true });
     await sleep(PAUSE_SEC * 1000);
   }
 }

@@ -2,7 +2,8 @@ import { eventOutput, EVENTS_VARIABLE, type StepEvent } from "../../../lib/contr
 
 /** Prints an event: as JSON for our command, and otherwise as text. */
 export function report(event: StepEvent): void {
-  process.stderr.write(eventOutput(event, Boolean(process.env[EVENTS_VARIABLE])));
+  const output = eventOutput(event, Boolean(process.env[EVENTS_VARIABLE]));
+  if (output !== "") process.stderr.write(output);
 }
 
 /** Reports a line that matters only in a full log, or after a failure. @param step what the step does from now on */

@@ -4,7 +4,14 @@ import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
 import { COMMAND } from "../../terminal/command-name";
 import { print, warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
-import { feed, outputOf, type ProgramError, startDetachedScript, startScript, type Stream } from "../ssh/stream";
+import {
+  feed,
+  outputOf,
+  type ProgramError,
+  startDetachedScript,
+  startScript,
+  type Stream,
+} from "../ssh/stream";
 import type { Identity } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
 import { type Listing, type Marked, namesOfSwitch } from "./old-data";

@@ -1,7 +1,5 @@
+import { FOLDER_UNIT } from "../../../lib/contracts/file-paths";
 import type { Host } from "../../runtime/system/ports";
-
-/** The unit that runs nothing, and names the launcher's folder. It is in the same place whatever the cluster's `directory` is. */
-export const FOLDER_UNIT = "mesos-task@.service";
 
 /** The folder of the launcher on this master; undefined if it has none. */
 export function installedRoot(host: {

@@ -9,7 +9,10 @@ import {
   withBlocks,
 } from "../../../../cli/commands/recover/resources";
 import { sourceOf } from "../../../../cli/commands/recover/sources";
-import { lossAdvice } from "../../../../cli/deploy/failure/lost-hosts";
+import { explain } from "../../../../cli/deploy/failure";
+import { TerraformFailure } from "../../../../client/terraform/run-terraform";
+import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
+import { eventOutput, type StepEvent } from "../../../../lib/contracts/step-events";
 import { dependenciesOf, withNeeds } from "../../../../cli/deploy/part/dependencies";
 import { clusterOf } from "../../../../client/cluster/deployed-cluster";
 import type { HostAnswer } from "../../../../client/cluster/machines/host-kinds";
@@ -270,13 +273,19 @@ test("only a cluster that the program creates on its own hosts can be chosen", (
   expect(choose({ ...ALONE.template, resource: {} })).toThrow("is on AWS");
 });
 
-test("a deploy that meets a blocked volume names recover", () => {
-  const failed = { ...ALONE, again: "npx cdktf-mesos deploy db --var-file a", hasSeveralClusters: false };
+test("a deploy that meets a lost volume or host names recover", () => {
+  const failed = { ...ALONE, again: "deploy db", command: "deploy", hasSeveralClusters: false };
+  const advice = (status: number, event: StepEvent = {}) => {
+    const output = ["a.b: Creating...", `a.b (local-exec): ${eventOutput(event, true).trim()}`];
+    const errors = ["", "Error: remote-exec provisioner error", "", "  with a.b,", ""];
+    errors.push(`error executing "/tmp/1.sh": Process exited with status ${status}`);
+    const failure = new TerraformFailure("home", "apply", { code: 1, output, errors });
+    return explain(failure, { ...failed, options: { varFile: ["a"] } });
+  };
 
-  expect(lossAdvice(['the volume at "/d" has lost its data or its disk'], failed)).toMatchObject([
-    { only: ["npx cdktf-mesos recover --var-file a"] },
-  ]);
-  expect(lossAdvice(["exited with 1"], failed)).toEqual([]);
+  expect(advice(EXIT_CODES.missingVolume)).toMatch(/Next:\n {2}npx cdktf-mesos recover --var-file a$/);
+  expect(advice(1, { missesHost: true })).toContain("instead: npx cdktf-mesos recover --var-file a");
+  expect(advice(1)).not.toContain("recover");
 });
 
 test.each(["no-answer", "unknown", "no-data"])("status names recover for a volume with %s", (state) => {

@@ -1,3 +1,4 @@
+import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
 import type { StepEvent } from "../../../../lib/contracts/step-events";
 import { explain } from "../../../../cli/deploy/failure";
 import { TerraformFailure } from "../../../../client/terraform/run-terraform";
@@ -17,6 +18,7 @@ function explanation(
   const failure = new TerraformFailure("test", "apply", { code: 1, output, errors: errors.split("\n") });
   return explain(failure, {
     again: "deploy",
+    command: "deploy",
     folder: "out/test",
     template: { ...sample, ...more },
     hasSeveralClusters,
@@ -130,8 +132,9 @@ Next:
   it("suggests no script of ours on a host that was refused", () => {
     const address = at("Cluster/Join/Master1");
     const output = script(address, "check-host: this host cannot be set up", "- too little memory");
+    const detail = REMOTE.replace(/1$/, `${EXIT_CODES.unfitHost}`);
 
-    const text = explanation(error("remote-exec provisioner error", REMOTE, address), output);
+    const text = explanation(error("remote-exec provisioner error", detail, address), output);
 
     expect(text).toContain("- too little memory");
     expect(text).not.toContain("node-status");

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
-import { LAUNCHER_DIRECTORY } from "../../../../client/cluster/launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../../../../client/cluster/launcher/entry-point";
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import { cacheDirectory } from "../../../../simulation/lab/cache";
 import { bootPlainMachine } from "../../../../simulation/lab/plain-machine";

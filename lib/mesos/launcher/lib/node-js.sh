@@ -48,13 +48,13 @@ install_package() (
   apt_get update || true
   version=$(LC_ALL=C apt-cache policy nodejs | sed -n 's/^ *Candidate: \([0-9]*:\)\{0,1\}//p')
   is_recent "$version" || return 1
-  log "installing the package nodejs"
   # On a host of your own, the packages go with the node.
   if declare -F inventory_begin >/dev/null; then
     inventory_begin
     trap inventory_end EXIT
   fi
-  apt_get install --yes --no-install-recommends nodejs
+  apt_get install --yes --no-install-recommends nodejs || return
+  echo "ok       nodejs          installed the package" >&2
 )
 
 # Puts Node into a folder: download_node DIRECTORY [ARCHITECTURE SHA256 URL]…

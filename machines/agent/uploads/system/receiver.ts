@@ -9,7 +9,8 @@ import {
   sizeOf,
   sizeText,
   type UploadEntry,
-  type UploadCheck, type UploadPreview,
+  type UploadCheck,
+  type UploadPreview,
 } from "../../../../lib/contracts/upload-format";
 import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";

@@ -37,7 +37,6 @@ export function installLauncher(all: () => Commands): Command {
       } finally {
         release();
       }
-      context.log(`installed in ${root}`);
     },
   };
 }

@@ -1,6 +1,6 @@
 /** The launcher's unit, and one that only names its folder. */
 import type { Host } from "../../../runtime/system/ports";
-import { FOLDER_UNIT } from "../../model/installed-root";
+import { FOLDER_UNIT } from "../../../../lib/contracts/file-paths";
 import { systemctl } from "./programs";
 
 export const LAUNCHER_UNIT = "mesos-launcher.service";
