@@ -5,7 +5,7 @@ import { TABLE_NAME } from "../../machines/agent/addresses/rules";
 import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
 import { FORMAT } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
-import { HTPASSWD_LINE, ROUTER_HEALTH_PATH, STATE_PATH } from "../../lib/contracts/router";
+import { HTPASSWD_LINE, STATE_PATH } from "../../lib/contracts/router";
 import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../simulation/rehearsal/router/holds";
@@ -31,7 +31,6 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
-    [`${ROUTER}/router.sh`, `ROUTER_HEALTH_PATH=${ROUTER_HEALTH_PATH}\n`],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],
     [`${ROUTER}/copies.lua`, `MOST_HELD = ${MOST_HELD} `],
     [`${ROUTER}/copies.lua`, `LOOK_MS = ${LOOK_MS} `],

@@ -108,14 +108,16 @@ describe("the first master", () => {
       expect(await followFor(1)).toContain(`\nreboot ${agent} b1\n`);
       provideNode(process.execPath);
       expect(sandbox.read("relieved")).toBe(`${agent}\n`);
-      expect((await sandbox.node("reboot-status")).stdout).toBe(`${agent} is being rebooted for updates\n`);
-      expect(await sandbox.node("hold-reboots")).toEqual({ code: 3, stdout: "", stderr: "" });
+      expect((await sandbox.node("order-reboots", "status")).stdout).toBe(
+        `${agent} is being rebooted for updates\n`,
+      );
+      expect(await sandbox.node("order-reboots", "hold")).toEqual({ code: 3, stdout: "", stderr: "" });
       expect(await sandbox.node("order-reboots", "now")).toMatchObject({ code: 2, stdout: "" });
     },
   );
 
   it("reports that it has no Node that is recent enough", async () => {
-    expect((await sandbox.node("reboot-status")).stdout).toContain(
+    expect((await sandbox.node("order-reboots", "status")).stderr).toContain(
       "the first master lacks Node 12.22 or newer",
     );
   });

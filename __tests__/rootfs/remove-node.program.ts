@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
+import { readlinkSync, symlinkSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 
 /** Files that come with a node. */
@@ -80,17 +80,10 @@ describe("remove-node", () => {
     expect(left().sort()).toEqual(["etc/group", "etc/passwd", ...OF_OWNER].sort());
   });
 
-  it("removes the links of a launcher that was never uninstalled", async () => {
-    const made = ["assets/first", "assets", "", "assets/second"].map((name) =>
-      sandbox.path("usr/webui", name),
-    );
-    sandbox.write("usr/webui/own", "");
-    mkdirSync(sandbox.path("usr/webui/assets"));
-    for (const name of ["first", "second"]) symlinkSync("gone", sandbox.path("usr/webui/assets", name));
-    sandbox.write("opt/cdktf-mesos/launcher/etc/assets", `${made.join("\n")}\n`);
+  it("has a launcher that was never uninstalled remove its own traces", async () => {
+    sandbox.program("opt/cdktf-mesos/launcher/bin/remove-job", 'echo "launcher $*"');
 
-    expect((await sandbox.node("remove-node")).code).toBe(0);
-    expect(readdirSync(sandbox.path("usr/webui"))).toEqual(["own"]);
+    expect(await sandbox.node("remove-node")).toMatchObject({ code: 0, stdout: "launcher --unit\n" });
   });
 
   it("waits for dpkg's lock, and fails if that is never free", async () => {

@@ -87,8 +87,8 @@ const wanted = (file: string, name: string): FileCase => ({
 });
 
 const SCRIPTS: readonly FileCase[] = [
-  ...["node", "status", "report", "services", "role"].map((name) => named(STATUS, `${OPT}/lib/${name}.sh`)),
-  ...["apt", "artifacts", "download", "network", "programs"].map((name) =>
+  ...["node", "status", "services", "role"].map((name) => named(STATUS, `${OPT}/lib/${name}.sh`)),
+  ...["apt", "artifacts", "download", "programs"].map((name) =>
     step(`${OPT}/lib/${name}.sh`, "install-node"),
   ),
   step(`${OPT}/lib/place.sh`, "check-image"),
@@ -425,9 +425,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
       "only helps clients that connect in the moment in which ZooKeeper starts",
     [`${OPT}/bin/repair-zookeeper`]: "is only needed after a full disk or a power cut",
     ...forReboots(
-      ...["cluster-check", "hold-reboots", "order-reboots", "reboot-status"].map(
-        (name) => `${OPT}/bin/${name}`,
-      ),
+      ...["cluster-check", "order-reboots"].map((name) => `${OPT}/bin/${name}`),
       `${OPT}/lib/reboots.js`,
     ),
     [`${SECRETS}/tls.pem`]: "is empty, because this cluster has no TLS",

@@ -51,7 +51,7 @@ describe("the simulators for a node's programs", () => {
     expect(await bash(`cd ${BIN}; echo *; cloud-init status --wait`)).toEqual({
       code: 0,
       stdout:
-        "await-rules cluster-status hold-reboots join-node kept-logs node-status reboot-status receive-files serve-role\nstatus: done\n",
+        "await-rules cluster-status join-node kept-logs node-status order-reboots receive-files serve-role\nstatus: done\n",
       stderr: "",
     });
     expect(await bash("cloud-init clean")).toMatchObject({ code: 1 });

@@ -3,16 +3,16 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { onEach, type RemoteRun } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
 
-const BIN = "/opt/cdktf-mesos/bin";
+const ORDER_REBOOTS = "/opt/cdktf-mesos/bin/order-reboots";
 
-/** Exit code of `hold-reboots` if it has found a machine that is being rebooted. */
+/** Exit code of `order-reboots hold` if it has found a machine that is being rebooted. */
 const IS_REBOOTING = 3;
 
 const POLL_MS = 5_000;
 
 /** Remarks of `status` on nightly reboots; none if they work, or are turned off. */
 export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]> {
-  const run = await onFirstMaster(cluster, "reboot-status");
+  const run = await onFirstMaster(cluster, "status 2>&1");
   if (run === undefined) return [];
   if (run.status === SSH_COULD_NOT_CONNECT)
     return ["master-1 does not answer; no machine reboots at night until it is back"];
@@ -21,13 +21,13 @@ export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]>
 
 /** Keeps the first master from rebooting a machine for half an hour, and waits for one that it is rebooting. */
 export async function holdReboots(cluster: DeployedCluster, say: (line: string) => void): Promise<void> {
-  for (let tries = 0; (await onFirstMaster(cluster, "hold-reboots"))?.status === IS_REBOOTING; tries++) {
+  for (let tries = 0; (await onFirstMaster(cluster, "hold"))?.status === IS_REBOOTING; tries++) {
     if (tries === 0) say("waiting for a machine that the cluster is rebooting for updates");
     await sleep(POLL_MS);
   }
 }
 
-async function onFirstMaster(cluster: DeployedCluster, script: string): Promise<RemoteRun | undefined> {
+async function onFirstMaster(cluster: DeployedCluster, words: string): Promise<RemoteRun | undefined> {
   if (cluster.rebootHours === undefined) return undefined;
-  return (await onEach(cluster, cluster.masters.slice(0, 1), `sudo ${BIN}/${script}`))[0];
+  return (await onEach(cluster, cluster.masters.slice(0, 1), `sudo ${ORDER_REBOOTS} ${words}`))[0];
 }

@@ -23,7 +23,7 @@ describe("the reboots at night", () => {
     answer(status, stdout);
 
     expect(await rebootRemarks(ON)).toEqual(remarks);
-    expect(onEach).toHaveBeenCalledWith(ON, ["first"], expect.stringMatching(/reboot-status$/));
+    expect(onEach).toHaveBeenCalledWith(ON, ["first"], expect.stringMatching(/order-reboots status/));
   });
 
   it("make renew wait while a machine has its turn", async () => {

@@ -1,3 +1,4 @@
+import { FORMAT_OPTION } from "../../../../lib/contracts/format";
 import type { Host } from "../../../runtime/system/ports";
 import { type Context, Failure } from "../command";
 
@@ -17,4 +18,10 @@ export async function runInstalled(
   const { code, stderr } = await context.processes.run(`${context.paths.root}/bin/${name}`, args);
   context.printError(stderr);
   if (code !== 0) throw new Failure(stderr === "" ? `${name} has failed with ${code}` : "", code);
+}
+
+/** Removes the images that this master keeps for agents, if it has any. */
+export async function removeImageStore(context: Context): Promise<void> {
+  if (context.files.exists(`${context.paths.root}/images`))
+    await runInstalled(context, "keep-images", "remove", FORMAT_OPTION);
 }

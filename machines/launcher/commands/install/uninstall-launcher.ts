@@ -1,4 +1,3 @@
-import { FORMAT_OPTION } from "../../../../lib/contracts/format";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { readServices } from "../../model/declared";
@@ -9,7 +8,7 @@ import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { namesOwnedBy, type Owner, readClaims } from "../owners";
 import { release } from "../services/release-service";
-import { runInstalled } from "./programs";
+import { removeImageStore, runInstalled } from "./programs";
 import { installLock, removeUnits } from "./units";
 
 export const uninstallLauncher: Handler<"uninstall-launcher"> = {
@@ -59,8 +58,7 @@ async function remove(context: Context): Promise<void> {
   // First, or the process would publish routes again.
   await removeUnits(context);
   uninstallRoutes(context);
-  if (files.exists(`${paths.root}/images`))
-    await runInstalled(context, "keep-images", "remove", FORMAT_OPTION);
+  await removeImageStore(context);
   await unlinkAssets(context);
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));

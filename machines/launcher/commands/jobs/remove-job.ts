@@ -6,6 +6,7 @@ import { pruneArchives } from "../../model/task-files";
 import { amendmentFile } from "../../protection/policies";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
+import { removeImageStore } from "../install/programs";
 import { removeUnits } from "../install/units";
 import { removalOf, writeClaims } from "../owners";
 import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
@@ -20,6 +21,7 @@ export const REMOVE_JOB: Command = {
 async function leaveHost(context: Context): Promise<void> {
   await removeUnits(context);
   await removeMetrics(context);
+  await removeImageStore(context);
   await unlinkAssets(context);
 }
 

@@ -16,8 +16,7 @@ ROUTER_STATE=/var/lib/cdktf-mesos/router
 ROUTER_SHARED=/run/mesos-routes # on masters
 ROUTER_RUN=/run/mesos-router    # on agents
 
-# Paths at which every router answers itself, for load balancers and for us.
-ROUTER_HEALTH_PATH=/.well-known/cdktf-mesos/health
+# The path at which every router reports its state.
 ROUTER_STATE_PATH=/.well-known/cdktf-mesos/state
 
 # Prints a setting of the cluster's router: router_setting JQ_FILTER

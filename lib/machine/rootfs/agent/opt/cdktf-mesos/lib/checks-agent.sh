@@ -34,7 +34,7 @@ agent_check_password() {
     fi
     if mesos_answers "$master:5050"; then return; fi
   done
-  if words=$("$ROOT/bin/node-weave" refused); then status_add password failed "$words"; fi
+  if words=$("$NODE_ROOT/bin/node-weave" refused); then status_add password failed "$words"; fi
 }
 
 agent_checks() {

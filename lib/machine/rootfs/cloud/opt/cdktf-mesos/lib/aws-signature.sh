@@ -4,11 +4,6 @@
 # `curl --aws-sigv4` cannot do this everywhere: version 7.81, which Ubuntu 22.04 has, leaves out the headers that begin with X-Amz.
 # AWS then refuses the credentials of a role, whose session token is in such a header.
 
-# Makes the credentials of a role, as the metadata service gives them, a line for `aws_signed`.
-aws_credential_line() {
-  jq --raw-output '"\(.AccessKeyId) \(.SecretAccessKey) \(.Token)"'
-}
-
 # Prints a signed request as settings of curl: aws_signed SERVICE REGION DOMAIN CREDENTIALS TYPE TARGET BODY
 #
 # The service is the first part of its host name, which for some begins with "api.".

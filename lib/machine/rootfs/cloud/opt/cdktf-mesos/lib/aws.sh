@@ -8,11 +8,11 @@ source "${BASH_SOURCE[0]%/*}/aws-signature.sh"
 # https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/instance-metadata-security-credentials.html
 AWS_ACCESS_SEC=60
 
-# The credentials of this machine's role.
+# The credentials of this machine's role, as a line for `aws_signed`.
 aws_credentials() {
   local role
   role=$(aws_metadata iam/security-credentials/) || return
-  aws_metadata "iam/security-credentials/$role" | aws_credential_line
+  aws_metadata "iam/security-credentials/$role" | jq --raw-output '"\(.AccessKeyId) \(.SecretAccessKey) \(.Token)"'
 }
 
 # Reads what all requests need. A script with many requests runs it in its own shell, which then remembers it.

@@ -40,6 +40,14 @@ apt_run() {
   return "$status"
 }
 
+missing_packages() { # PACKAGE…
+  local package
+  for package; do
+    # Ubuntu 24.04 has given libraries whose time is of 64 bits another name
+    [[ $(dpkg-query --show --showformat='${Status} ' "$package" "${package}t64" 2>/dev/null) == *' installed '* ]] || echo "$package"
+  done
+}
+
 # An index that cannot be had is no failure yet: what is wanted may be known already.
 apt_install() {
   local update_reason=

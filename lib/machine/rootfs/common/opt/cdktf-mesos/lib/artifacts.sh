@@ -105,7 +105,7 @@ artifact_unpack() {
   if artifact_is_saved weaveImages; then
     tar --extract --no-same-owner --file "$NODE_SAVED/weave.tar.gz" --directory "$new" || return
   elif ! artifact_from_docker "$new" &>/dev/null </dev/null; then
-    if [[ -z $ROUTE_IMAGE ]] || ! words=$("$ROOT/bin/unpack-image" "$ROUTE_IMAGE" "$new" 2>&1 </dev/null); then
+    if [[ -z $ROUTE_IMAGE ]] || ! words=$("$NODE_ROOT/bin/unpack-image" "$ROUTE_IMAGE" "$new" 2>&1 </dev/null); then
       artifact_reason=${words:+${words##*$'\n'}}
       rm -rf "$new"
       return 1

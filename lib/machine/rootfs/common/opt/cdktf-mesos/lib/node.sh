@@ -1,13 +1,14 @@
 # shellcheck shell=bash
-# What the scripts on a node share: paths, words, a wait, files replaced only where they differ. Sourced.
+# shellcheck disable=SC2034 # sourced, so used elsewhere
+# Paths and functions that all scripts of a node share. Sourced.
 
 # Services and apt run as other users, who must be able to read what is written for them. Secrets have a mode of their own.
 umask 022
 
+# The folder of these scripts: on the node, or in an upload.
+NODE_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 NODE_ETC=/etc/cdktf-mesos
-# shellcheck disable=SC2034 # used by the scripts that source this file
 NODE_SECRETS=$NODE_ETC/secrets
-# shellcheck disable=SC2034
 NODE_STATE=/var/lib/cdktf-mesos
 # FORMAT of lib/contracts/format.ts.
 NODE_FORMAT=7
@@ -22,6 +23,18 @@ node_log() {
 node_die() {
   node_log "$@"
   exit 1
+}
+
+node_usage() {
+  echo "usage: $1" >&2
+  exit 2
+}
+
+# Sources libraries by their names. Each role and each place brings some, such as its own place.sh.
+node_use() {
+  local library
+  # shellcheck source=/dev/null
+  for library; do source "$NODE_ROOT/lib/$library.sh"; done
 }
 
 # set-up-router runs from an upload, which may come from any version of the library.

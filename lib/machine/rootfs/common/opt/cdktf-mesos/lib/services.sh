@@ -18,8 +18,7 @@ mesos_answers() {
 # Whether a master refuses this node's password of the operator; one that does not answer refuses nothing.
 mesos_refuses_us() {
   local code
-  code=$(curl --silent --output /dev/null --connect-timeout 2 --max-time 5 --config "$NODE_SECRETS/curl" \
-    --write-out '%{http_code}' "$1:5050/flags") || true
+  code=$(mesos_get "$1:5050/flags" --output /dev/null --write-out '%{http_code}') || true
   [[ $code == 401 ]] && password_refused "$1"
 }
 
@@ -30,8 +29,7 @@ password_refused() {
 
 mesos_refuses_strangers() {
   local code
-  code=$(curl --silent --output /dev/null --max-time 5 --config "$NODE_SECRETS/curl" --header Authorization: \
-    --write-out '%{http_code}' "$1/state") || true
+  code=$(mesos_get "$1/state" --output /dev/null --header Authorization: --write-out '%{http_code}') || true
   if [[ $code == 401 ]]; then return; fi
   echo "/state must refuse strangers, got $code"
   return 1

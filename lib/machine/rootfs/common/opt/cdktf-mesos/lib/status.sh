@@ -1,13 +1,12 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # status-pauses.sh reads STATUS_STARTING
-# Checks, each with an outcome: ok; waiting, for what may come by itself; failed. Sourced after node.sh, with ROOT.
+# Checks, each with an outcome: ok; waiting, for what may come by itself; failed. Sourced after node.sh, with USAGE.
 
 STATUS_CHECKS=()
 # The last unit that the checks have found starting.
 STATUS_STARTING=
 
-# shellcheck source=status-pauses.sh
-if [[ -e $ROOT/lib/status-pauses.sh ]]; then source "$ROOT/lib/status-pauses.sh"; fi
+if [[ -e $NODE_ROOT/lib/status-pauses.sh ]]; then node_use status-pauses; fi
 
 status_add() {
   STATUS_CHECKS+=("$1" "$2" "${3//$'\n'/; }")
@@ -50,10 +49,42 @@ status_is_ok() {
 
 # Nothing is left to wait for: all checks pass, or one has failed permanently.
 status_is_settled() {
-  if [[ -e $ROOT/lib/status-pauses.sh ]]; then status_pause; fi
+  if [[ -e $NODE_ROOT/lib/status-pauses.sh ]]; then status_pause; fi
   STATUS_CHECKS=() STATUS_STARTING=
   "$@"
   status_is_ok || status_has failed
+}
+
+report_text() {
+  local i
+  for ((i = 0; i < ${#STATUS_CHECKS[@]}; i += 3)); do
+    printf '%-8s %-15s %s\n' "${STATUS_CHECKS[i + 1]}" "${STATUS_CHECKS[i]}" "${STATUS_CHECKS[i + 2]}"
+  done
+}
+
+# Built with printf: where the boot failed early, there is no jq.
+report_json() {
+  local i separator='' checks=("${STATUS_CHECKS[@]//\\/\\\\}")
+  checks=("${checks[@]//\"/\\\"}")
+  checks=("${checks[@]//[[:cntrl:]]/ }")
+  printf '{"generation":"%s","ok":%s,"checks":[' "${NODE_GENERATION:-}" "$(status_is_ok && echo true || echo false)"
+  for ((i = 0; i < ${#checks[@]}; i += 3)); do
+    printf '%s{"name":"%s","outcome":"%s","detail":"%s"}' "$separator" "${checks[@]:i:3}"
+    separator=,
+  done
+  printf ']}\n'
+}
+
+# The last log lines of each unhealthy unit.
+report_tails() {
+  local i unit
+  for ((i = 0; i < ${#STATUS_CHECKS[@]}; i += 3)); do
+    unit=${STATUS_CHECKS[i]}.service
+    if [[ ${STATUS_CHECKS[i + 1]} != ok ]] && systemctl cat "$unit" >/dev/null 2>&1; then
+      printf 'last lines of %s:\n' "$unit"
+      journalctl --unit "$unit" --lines 15 --no-pager --output short-iso 2>&1 | sed 's/^/  /'
+    fi
+  done
 }
 
 # [--json] [--wait SECONDS] WORD…, then checks with those words: status_main "$@" calls checks WORD….
@@ -63,11 +94,11 @@ status_main() {
     case $1 in
       --json) json=1 ;;
       --wait)
-        [[ ${2:-} =~ ^[0-9]+$ ]] || usage
+        [[ ${2:-} =~ ^[0-9]+$ ]] || node_usage "$USAGE"
         seconds=$2
         shift
         ;;
-      *) usage ;;
+      *) node_usage "$USAGE" ;;
     esac
     shift
   done

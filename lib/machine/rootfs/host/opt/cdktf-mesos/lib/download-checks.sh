@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Checks that a new host can download what its setup needs. Sourced by check-host, with UPLOAD.
+# Checks that a new host can download what its setup needs. Sourced after apt.sh and role.sh.
 #
 # It asks with apt's own program, because curl may not be installed yet. Any answer that leaves a doubt counts as good.
 
@@ -41,17 +41,9 @@ one_works() {
   ! reasons=$(all_fail "$@")
 }
 
-lacks_packages() {
-  local package
-  for package in "${ROLE_PACKAGES[@]}"; do
-    [[ $(dpkg-query --show --showformat='${Status} ' "$package" "${package}t64") == *' installed '* ]] || return 0
-  done
-  return 1
-}
-
 check_repositories() {
   local urls reasons
-  lacks_packages || return 0
+  [[ -n $(missing_packages "${ROLE_PACKAGES[@]}") ]] || return 0
   mapfile -t urls < <(apt-get update --print-uris | sed -n "s/^'\([^']*InRelease\)'.*/\1/p")
   if ((${#urls[@]} > 0)) && keep_failing "$UNREACHABLE" "${urls[@]}"; then
     node_log "apt reaches none of its repositories ($reasons); check the host's DNS, firewall and proxy with: sudo apt-get update"
@@ -62,7 +54,7 @@ check_artifact() { # NAME URL…
   local name=$1 urls=("${@:2}") pattern="$UNREACHABLE|$MISSING" reasons
   [[ " weaveImages ${ROLE_ARTIFACTS[*]} " == *" $name "* && ! -s $NODE_STATE/artifacts/$name ]] || return 0
   # 'artifactFolder' has come with the upload
-  if [[ -d $UPLOAD/saved && $name != zooKeeper ]]; then return; fi
+  if [[ -d $NODE_ROOT/saved && $name != zooKeeper ]]; then return; fi
   if [[ $name == weaveImages ]]; then
     # Docker's settings may name other sources, and a registry shows its images only after a login.
     if grep --quiet --no-messages registr /etc/docker/daemon.json; then return; fi
@@ -79,6 +71,6 @@ check_artifact() { # NAME URL…
 check_downloads() {
   local words
   check_repositories &
-  while read -ra words; do check_artifact "${words[@]}" & done <"$UPLOAD/lib/source-urls"
+  while read -ra words; do check_artifact "${words[@]}" & done <"$NODE_ROOT/lib/source-urls"
   wait
 }

@@ -16,7 +16,7 @@ COPY_IPTABLES=()
 # The rule that dropped the last packet: `request|answer PROGRAM FAMILY TABLE CHAIN TEXT`.
 COPY_BLOCKER=''
 
-declare -A copy_counted=() copy_placed=()
+declare -gA copy_counted=() copy_placed=()
 
 # Whether this host has a rule that could block something.
 copy_is_needed() {

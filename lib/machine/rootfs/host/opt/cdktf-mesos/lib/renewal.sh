@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Gives a live node new files, while its tasks go on. Sourced after node.sh, role.sh and inventory.sh, with ROOT.
+# Gives a live node new files, while its tasks go on. Sourced from the upload, after role.sh and inventory.sh, with the node's ROOT.
 
 # It exists until a renewal has succeeded, and `cdktf-mesos renew` looks for it. It has the checksums of the units from before.
 RENEWAL=$INVENTORY/renewal
@@ -25,11 +25,11 @@ renewal_spares() {
   grep --quiet --line-regexp --fixed-strings "$(renewal_checksum "$1")" "$RENEWAL"
 }
 
-# Installs what the new files need while the old ones are still in place, so a failure leaves a working node: renewal_begin UPLOAD
+# Installs what the new files need while the old ones are still in place, so a failure leaves a working node.
 renewal_begin() {
   [[ -e $NODE_SECRETS/joined ]] || return 0
   if [[ ! -e $RENEWAL ]]; then node_write "$RENEWAL" 0644 renewal_checksums; fi
-  (node_lock && bash "$1/bin/install-node")
+  (node_lock && bash "$NODE_ROOT/bin/install-node")
   # Mesos refuses an agent that comes back with less memory or fewer CPUs before its next boot.
   touch /run/cdktf-mesos-counted
 }
@@ -50,8 +50,4 @@ renewal_restart() {
   # it may want units that are new
   systemctl start --no-block cdktf-mesos.target
   "$ROOT/bin/node-status" --wait 300
-}
-
-renewal_end() {
-  rm -f "$RENEWAL"
 }

@@ -1,8 +1,7 @@
 # shellcheck shell=bash
 # Checks of a master. Sourced after node.sh, services.sh and status.sh.
 
-# shellcheck source=zookeeper.sh
-source "$ROOT/lib/zookeeper.sh"
+node_use zookeeper
 
 # A leader answers with its own address, the others with the leader's.
 master_detail() {
@@ -37,7 +36,7 @@ zookeeper_detail() {
   local master silent=()
   if zookeeper_mode "$NODE_ADDRESS"; then return; fi
   # This does not end the wait: when the passwords are changed, one master gets them first.
-  if "$ROOT/bin/node-weave" refused; then return 1; fi
+  if "$NODE_ROOT/bin/node-weave" refused; then return 1; fi
   for master in $MASTERS; do
     [[ -n $(zookeeper_ask "$master" srvr) ]] || silent+=("$master")
   done

@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Checks of the whole cluster, from a master. Each prints its details. Sourced after services.sh.
 
+if [[ -e $NODE_ROOT/lib/aws.sh ]]; then node_use place aws; fi
+
 cluster_masters() {
   local wanted=$1 master known silent=()
   for master in $MASTERS; do
@@ -68,7 +70,7 @@ cluster_take_ranges_back() {
       node_log "$name is not connected, but may come back: Weave keeps its addresses"
       continue
     fi
-    "$ROOT/bin/node-weave" rmpeer "$peer" >&2
+    "$NODE_ROOT/bin/node-weave" rmpeer "$peer" >&2
   done < <(cluster_missing_peers)
 }
 

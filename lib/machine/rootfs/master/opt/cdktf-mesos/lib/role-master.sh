@@ -17,7 +17,7 @@ master_configure() {
 # Another list or quorum than the other masters' is nothing that waiting cures.
 master_checks_before_secrets() {
   local words
-  if words=$("$ROOT/bin/check-ensemble" 2>&1); then
+  if words=$("$NODE_ROOT/bin/check-ensemble" 2>&1); then
     status_add ensemble ok "no master says otherwise"
   else
     status_add ensemble failed "$words"
@@ -26,7 +26,7 @@ master_checks_before_secrets() {
 
 # One master alone has no list of servers.
 zoo_cfg() {
-  cat "$ROOT/lib/zoo.cfg"
+  cat "$NODE_ROOT/lib/zoo.cfg"
   if [[ $MASTERS == *' '* ]]; then ensemble_servers | sed 's/^\([0-9]*\)=\(.*\)/server.\1=\2:2888:3888/'; fi
 }
 
