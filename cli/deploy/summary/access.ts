@@ -1,7 +1,7 @@
 /** Finds changes to the protection of tasks, and to what they may reach. */
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { Policy } from "../../../lib/contracts/policy-format";
-import { byName, type Change, isTainted, type Texts, uploadsAmendments, triggersOf } from "./changes";
+import { byName, type Change, type Texts, uploadsAmendments, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, type Tasks } from "./tasks";
@@ -35,7 +35,8 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
   const isRecordLost =
     before === undefined &&
     (!isUploaded ||
-      own.some(({ name, resource }) => isTainted(resource) || (!resource.before && isInState(name))));
+      changes.some(({ hasFailed }) => hasFailed) ||
+      own.some(({ name, resource }) => !resource.before && isInState(name)));
   const partsOf = (name: string): string[] => {
     const now = after?.get(name) ?? {};
     const declarations = tasks.declaredOn(cluster);

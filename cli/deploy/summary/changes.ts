@@ -10,7 +10,12 @@ import {
 } from "../../../client/stacks/template";
 import { naturalOrder } from "../../../client/terminal/natural-order";
 import { constructPaths } from "../../../client/stacks/construct-paths";
-import type { Plan, ResourceChange, Values } from "../../../client/terraform/plan";
+import {
+  existingResources,
+  type Plan,
+  type ResourceChange,
+  type Values,
+} from "../../../client/terraform/plan";
 import type { ResourceAction } from "./summary";
 
 /** A resource of a plan, with its configuration. */
@@ -32,6 +37,8 @@ export interface Change {
   readonly name: string;
   /** Name of the cluster of which it is a part, or on which it runs. */
   readonly cluster?: string;
+  /** Set if an earlier deploy failed to create it. Unlike `isTainted`, this also holds for a resource that is now removed. */
+  readonly hasFailed?: boolean;
 }
 
 const SENSITIVE = "(sensitive)";
@@ -43,7 +50,8 @@ const ACTIONS: Readonly<Record<string, ResourceAction>> = {
 };
 
 /** All resources of a plan, also those that stay as they are, in the order of their names. */
-export function changesOf({ resource_changes: changes = [] }: Plan, template: Template): Change[] {
+export function changesOf(plan: Plan, template: Template): Change[] {
+  const failed = new Set(existingResources(plan).flatMap(({ address, tainted }) => (tainted ? address : [])));
   const blocks = new Map(allResourcesOf(template).map(({ address, args }) => [address, args]));
   const paths = constructPaths(template);
   const metadata = metadataOf(template);
@@ -69,9 +77,10 @@ export function changesOf({ resource_changes: changes = [] }: Plan, template: Te
       after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,
       name: paths.has(base) ? `${paths.get(base)}${key}` : address.replace(`${type}.`, ""),
       cluster: clusterAt(base) ?? clusterAt(launcher),
+      hasFailed: failed.has(address),
     };
   };
-  return changes
+  return (plan.resource_changes ?? [])
     .filter(({ mode }) => mode !== "data")
     .map(read)
     .sort(byName);

@@ -9,7 +9,7 @@ import {
 } from "../../../lib/contracts/container-spec";
 import type { Routes } from "../../../lib/contracts/declaration-format";
 import { REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
-import { FILE_PREFIX } from "../../../lib/contracts/definition-format";
+import { FILE_PREFIX, IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import {
   type CheckSpec,
   concurrentResources,
@@ -146,6 +146,7 @@ function member(name: string, isPresent = true): Entry {
 
 function volumeText({ folder, subPath, path, isReadOnly }: VolumeSpec): string {
   const volume = [folder.split("/").at(-1), subPath].filter(Boolean).join("/");
+  if (path === IMAGE_VOLUMES_PATH) return `volume ${volume} for its image's VOLUME`;
   return `volume ${volume} at ${path}${isReadOnly ? " (read-only)" : ""}`;
 }
 

@@ -10,7 +10,7 @@ import { EDITS } from "./edits";
 import { falseClaims, fateOf, serviceNames, wasDown } from "./judge";
 import { play, type Step } from "./play";
 
-const [FIRST = 1, LAST = FIRST] = (process.env.SEEDS ?? "1 10").split(" ").map(Number);
+const [FIRST = 1, LAST = FIRST] = (process.env.SEEDS ?? "1 12").split(" ").map(Number);
 const DEPLOYS = 10;
 
 const steps: Step[] = [];

@@ -5,6 +5,7 @@ import { agreed } from "../../../../cli/deploy/summary/declarations";
 import { clustersToAsk } from "../../../../cli/deploy/summary/masters";
 import { LauncherMachine } from "../../../launcher/simulation/launcher-machine";
 import { Cluster } from "../../../launcher/simulation/mesos/cluster";
+import { Random } from "../../../launcher/simulation/world/random";
 import { EPOCH, World } from "../../../launcher/simulation/world/world";
 import { summaryOf, type TestPlan } from "../summary/plans";
 import { DeployedStack } from "./deployed-stack";
@@ -60,6 +61,8 @@ export async function play(seed: number, deploys: number): Promise<Step[]> {
 
 class Story {
   public readonly steps: Step[] = [];
+  /** Apart from that of the world, so that a change of the launcher leaves the edits of a seed as they are. */
+  private readonly random: Random;
   private readonly program: Program;
   private readonly observer = new Observer();
   private readonly masters: LauncherMachine[];
@@ -73,7 +76,8 @@ class Story {
     private readonly world: World,
     private readonly seed: number,
   ) {
-    this.program = newProgram(world.random);
+    this.random = new Random(seed);
+    this.program = newProgram(this.random);
     const cluster = new Cluster(world, this.program.masters, this.observer);
     for (let left = 2; left > 0; left--) cluster.addAgent({ cpus: 16, mem: 32768, "format-7": 1 });
     this.masters = cluster.machines.map((machine) => new LauncherMachine(cluster, machine));
@@ -90,7 +94,7 @@ class Story {
       const hasFailed = !this.steps.at(-1)?.hasSucceeded;
       const byHand = hasFailed ? [] : await this.byHand();
       const old = structuredClone(program.tasks);
-      const edits = edit(program, world.random, hasFailed);
+      const edits = edit(program, this.random, hasFailed);
       const renamed = program.tasks.flatMap(({ id, name }) => {
         const former = old.find((one) => one.id === id)?.name ?? name;
         return former === name ? [] : [[name, former] as const];
@@ -101,11 +105,11 @@ class Story {
 
   /** Sometimes runs `rollback` or `stop`. */
   private async byHand(): Promise<string[]> {
-    const { program, provisioners, world } = this;
-    const task = world.random.pick(program.tasks);
+    const { program, provisioners } = this;
+    const task = this.random.pick(program.tasks);
     const { name } = task;
-    const rollsBack = hasFolderImage(task) && world.random.chance(0.7);
-    if (!rollsBack && (task.isJob || world.random.chance(0.9))) return [];
+    const rollsBack = hasFolderImage(task) && this.random.chance(0.7);
+    if (!rollsBack && (task.isJob || this.random.chance(0.9))) return [];
     if (rollsBack) {
       this.rollbacks.set(name, `site:${folderTag(++program.count)}`);
       const generation = Number(await provisioners.nextGeneration(name));

@@ -95,7 +95,17 @@ export function planFrom(before: State, declared: Template | undefined, options:
       },
     };
   });
-  return { plan: { resource_changes: changes }, template: declared ?? {} };
+  const resources = [...before]
+    .filter(([address]) => options.tainted?.test(address))
+    .map(([address, values]) => ({
+      address,
+      mode: "managed",
+      type: address.split(".")[0] ?? "",
+      values,
+      tainted: true,
+    }));
+  const prior_state = { values: { root_module: { resources } } };
+  return { plan: { prior_state, resource_changes: changes }, template: declared ?? {} };
 }
 
 /** The summary of a plan. */
