@@ -174,3 +174,16 @@ it.each<[string, Record<string, string>, string]>([
     );
   },
 );
+
+it("Node gets its snapshot only while that has the time of its library", () => {
+  for (const name of ["libnode", "node.snapshot"]) container.write(`agent/${name}`);
+  fs.rmSync(container.path("agent/node"));
+  container.write("agent/node", '#!/bin/sh\necho "$@"\nexit 1\n', 0o755);
+  const optionsWith = (libraryTime: number) => {
+    fs.utimesSync(container.path("agent/node.snapshot"), 2000, 2000);
+    fs.utimesSync(container.path("agent/libnode"), libraryTime, libraryTime);
+    return container.start({ spec: {} }).stdout.includes("--snapshot-blob");
+  };
+
+  expect([1000, 2000, 3000].map(optionsWith)).toEqual([false, true, false]);
+});
