@@ -142,7 +142,7 @@ describe("Launcher", () => {
 
     const [two, three] = [upload(), upload("other")];
     expect(readTemplate(two.provisioner[2].file.content)).toBe(
-      'api {"mayMove":true}\ndb {"restarts":"api","mayMove":true}\n',
+      'api {"mayMove":true}\ndb {"restarts":["api"],"mayMove":true}\n',
     );
     expect(three.provisioner[2].file.content).toContain("\nother {");
     expect(three.triggers).not.toEqual(two.triggers);

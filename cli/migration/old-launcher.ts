@@ -1,5 +1,4 @@
 /** Answers requests by the scripts of a launcher of an earlier release. It knows only those of the commands that work before a migration. */
-import { LABELS } from "../../lib/contracts/definition-format";
 import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/requests";
 import type { BackupCommand } from "../../lib/contracts/requests/reports";
 import type { ReplicaStatus } from "../../lib/contracts/requests/status";
@@ -47,7 +46,7 @@ const SCRIPTS: Scripts = {
     return { outcome: "failed", reason: "it is not healthy", report: { lines, brief: lines } };
   },
   async dependents(run, { service }) {
-    const label = `"${LABELS.restarts}","value":"`;
+    const label = '"cdktf-mesos:restarts","value":"';
     const search = `grep --no-filename --only-matching '${label}[^"]*' "$0"-1-${"?".repeat(14)}.json || true`;
     const found = await run(
       `sudo sh -c ${shellWord(search)} ${LAUNCHER_DIRECTORY}/tasks/${shellWord(service)}`,

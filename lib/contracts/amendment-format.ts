@@ -9,8 +9,8 @@ export const AMENDMENTS_FILE = "/etc/amendments";
 export interface Amendment {
   /** How many words of its command are an entrypoint, which `run` keeps. */
   readonly entrypointWords?: number;
-  /** The services that restart each time this one has started, with spaces between. */
-  readonly restarts?: string;
+  /** The services that restart each time this one has started. */
+  readonly restarts?: readonly string[];
   /** Only present if its replicas may complete, which the masters must then tell each other. */
   readonly mayComplete?: true;
   /** Only present if its replicas may be moved out of the way of a service with volumes. */

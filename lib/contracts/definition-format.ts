@@ -148,8 +148,6 @@ export const LABELS = {
   job: "cdktf-mesos:job",
   /** The hash of its version. */
   definition: "cdktf-mesos:definition",
-  /** The services that restart each time this one has started. */
-  restarts: "cdktf-mesos:restarts",
   /** The task's user, or `image`. */
   user: "cdktf-mesos:user",
 } as const;

@@ -1,4 +1,5 @@
 /** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets. */
+import type { Owner } from "./requests/deploys";
 import type { Scale } from "./scale-format";
 
 /** On a master, it has a file with a `HandOver` for each service and job, until a deploy installs that. */
@@ -13,6 +14,8 @@ export interface HandOver {
   readonly pin?: string;
   /** Only present if it is stopped: since when, in seconds since 1970. */
   readonly pausedAt?: number;
+  /** Only present if a deploy has removed it, and it serves until one succeeds: the stack that has had it. */
+  readonly outgoingFrom?: Owner;
   readonly service?: {
     /** By the names of their replicas. */
     readonly completions: Readonly<Record<string, Completion | undefined>>;

@@ -172,6 +172,19 @@ describe("a task in an application", () => {
     expect(own(WEB)).toBe("");
   });
 
+  it("costs a look at all containers only if they have changed, and a service is offline", async () => {
+    const members = new Map();
+    const looks = jest.spyOn(members, "values");
+    const tables = BOTH.with(MEMBERS, members);
+
+    await follower.apply(tables.with(POLICIES, new Map([["web", {}]])));
+    expect(looks).not.toHaveBeenCalled();
+
+    const offline = tables.with(POLICIES, new Map([["web", { isOffline: true }]]));
+    for (const one of [offline, offline.with("other", new Map())]) await follower.apply(one);
+    expect(looks).toHaveBeenCalledTimes(1);
+  });
+
   it("has its own aliases before the masters know it, and no names until they know its application", async () => {
     await follower.apply(ONE);
     const [known, unknown] = [container("c1", "blog 10.32.0.9 www early"), container("c2", "shop 10.32.0.8")];

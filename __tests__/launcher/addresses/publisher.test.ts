@@ -2,8 +2,8 @@ import { assignmentsFile, servedFile } from "../../../machines/launcher/addresse
 import { derivedAddress } from "../../../machines/launcher/addresses/assignments";
 import { addressesPart } from "../../../machines/launcher/addresses/publisher";
 import type { Part } from "../../../machines/launcher/daemon/part";
+import { amendmentFile } from "../../../machines/launcher/model/amendment";
 import { noteRemoval } from "../../../machines/launcher/model/removals";
-import { amendmentFile } from "../../../machines/launcher/protection/policies";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
 import type { ServiceAddress } from "../../../machines/runtime/feed/network-tables";
 import type { Rows } from "../../../machines/runtime/feed/table";

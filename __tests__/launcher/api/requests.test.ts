@@ -1,5 +1,4 @@
 import { oneRequest } from "../../../machines/launcher/api/one-request";
-import { LABELS } from "../../../machines/runtime/model/definition";
 import { printDependents } from "../../../client/cluster/service-control";
 import { print } from "../../../client/terminal/print";
 import { answerRequests } from "../../support/fake-launcher";
@@ -15,7 +14,8 @@ let host: TestHost;
 beforeEach(() => (host = new TestHost()));
 
 it("a service is scaled to 1,000 replicas, and its dependents are named once", async () => {
-  host.install(definitionOf(TASK, { [LABELS.restarts]: "api worker" }));
+  host.install(definitionOf(TASK));
+  host.amend("web", { restarts: ["api", "worker"] });
   await host.request("scale", { numbers: { web: 1000 }, time: 1800000000 });
   const sizes: number[] = [];
   answerRequests(

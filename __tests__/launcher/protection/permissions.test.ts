@@ -4,9 +4,9 @@ import {
   type Permissions,
   permissionsOf,
 } from "../../../machines/agent/protection/permissions";
+import { amendedNames } from "../../../machines/launcher/model/amendment";
 import { membersOf } from "../../../machines/launcher/protection/members";
 import {
-  amendedNames,
   keepFormerLinks,
   type Policy,
   type PolicyLink,

@@ -1,7 +1,17 @@
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
+import { amendServices } from "../../../machines/launcher/commands/services/amend-services";
+import { unstartedFile } from "../../../machines/launcher/commands/services/service-files";
+import { handOverFile } from "../../../machines/launcher/hand-over/files";
+import { widenRoutes } from "../../../machines/launcher/scaling/apply";
+import { definitionOf, masterState, specOf } from "../support/mesos-state";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
-import { markOutgoing, offerRoutes } from "../../../machines/launcher/commands/services/outgoing";
+import {
+  markOutgoing,
+  offerRoutes,
+  outgoingServices,
+} from "../../../machines/launcher/commands/services/outgoing";
 import { installRoutes, routeLines } from "../../../machines/launcher/routes/service-routes";
-import { RoutedHost } from "./routed-host";
+import { routed, RoutedHost } from "./routed-host";
 
 const [SHOP, ADMIN] = ["/", "/admin"].map((path) => ({ host: "shop.example", path }));
 const PORT = { protocol: "tcp", port: 5432 };
@@ -52,9 +62,89 @@ describe("a service that waits for the routes", () => {
     expect(routeLines(host)).toEqual([NEW]);
   });
 
+  it("gets them when a program without a last step is deployed", async () => {
+    const amend = (policy: object) => {
+      host.files.put("/upload", `front ${JSON.stringify({ policy })}\n`);
+      return host.run("amend-services", amendServices, ["/upload", "--owner=1/shop"]);
+    };
+
+    await amend({ mode: "enforce", keepsFormer: true });
+    expect(routeLines(host)).toEqual([OLD]);
+
+    await amend({});
+    expect([routeLines(host), outgoingServices(host)]).toEqual([[NEW], []]);
+  });
+
+  it("has places in them for the replicas that it has gained meanwhile", async () => {
+    await widenRoutes(host, "front", 7);
+    await host.request("take-routes", { name: "front" });
+
+    expect(routeLines(host)).toContain(lineOf("front", { routes: [SHOP], copies: 7 }));
+  });
+
+  it("is reported to the deploy, which must move them", async () => {
+    const line = { code: 0, stdout: NEW, stderr: "" };
+    host.processes.run = async () => line;
+    const spec = { ...specOf(), name: "front", replicas: 1, routing: { routes: [] } } as TaskSpec;
+    const install = async (generation: number) =>
+      (await host.request("install-service", { name: "front", generation, upload: { spec } })).result
+        .awaitsRoutes;
+
+    expect(await install(20260101000000)).toBe(true);
+    const application = { name: "shop", deploy: "1", versions: { front: "1" } };
+    await host.request("begin-step", { application });
+    await host.request("defer-wait", { name: "front", limitSec: 60, application: "shop" });
+    expect((await host.request("begin-step", { application })).result.pending).toMatchObject([
+      { awaitsRoutes: true },
+    ]);
+
+    await host.request("take-routes", { name: "front" });
+    expect(await install(20260102000000)).toBe(false);
+  });
+
   it("goes on waiting after the last step of another stack", async () => {
     await host.request("end-outgoing", { owner: { id: "2", stack: "blog" } });
 
     expect(routeLines(host)).toEqual([OLD]);
+  });
+});
+
+it("a service that was only created does not take the routes at its start", async () => {
+  host.install(definitionOf("front-1-20260101000000"));
+  host.files.put(unstartedFile(host, "front"), lineOf("front", { routes: [SHOP] }));
+
+  await host.request("resume", { name: "front" });
+  expect(routeLines(host)).toEqual([OLD]);
+
+  await host.request("end-outgoing", {});
+  expect(routeLines(host)).toEqual([lineOf("front", { routes: [SHOP] })]);
+});
+
+describe("a new master with the records of the old one", () => {
+  const owner = { id: "1", stack: "shop" };
+  let fresh: RoutedHost;
+
+  beforeEach(async () => {
+    host.install(definitionOf("web-1-20260101000000"));
+    fresh = new RoutedHost();
+    fresh.state = masterState([routed("F-1", "web-1")]);
+    for (const record of (await host.request("hand-over", {})).result)
+      fresh.files.put(handOverFile(fresh, record.name), JSON.stringify(record));
+  });
+
+  it("ends the outgoing service in the last step of its own stack", async () => {
+    await fresh.request("end-outgoing", { owner: { id: "2", stack: "blog" } });
+    expect(fresh.tornDown).toEqual([]);
+
+    await fresh.request("end-outgoing", { owner });
+    expect([fresh.tornDown, outgoingServices(fresh)]).toEqual([["F-1"], []]);
+  });
+
+  it("keeps it if the stack declares it again", async () => {
+    writeClaims(fresh, "web", [{ ...owner, kind: "service" }]);
+
+    await fresh.request("end-outgoing", { owner });
+
+    expect(fresh.tornDown).toEqual([]);
   });
 });

@@ -127,7 +127,8 @@ describe("a try to start a service", () => {
   });
 
   it("notes that its followers must restart", async () => {
-    await prepare({}, { [LABELS.restarts]: "web" })();
+    launcher.host.amend("db", { restarts: ["web"] });
+    await prepare()();
 
     expect(recorder.record.restarts).toEqual({ stage: "starting", followers: [] });
   });

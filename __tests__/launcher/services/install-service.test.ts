@@ -412,19 +412,17 @@ describe("amend-services", () => {
     await master.deploy(FIRST, V1);
     master.reloaded.length = 0;
     for (let times = 0; times < 2; times++)
-      expect(await amend('db {}\nweb {"restarts":"a b"}\n')).toEqual(SILENT);
+      expect(await amend('db {}\nweb {"restarts":["a","b"]}\n')).toEqual(SILENT);
 
     expect(master.reloaded).toEqual(["web", "*", "*"]);
     expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted", "web.amendment"]);
   });
 
-  it("leaves a damaged definition as it is", async () => {
+  it("leaves the definitions as they are", async () => {
+    master.serveSharedFile();
     master.put(`${OLD}.json`, "{");
 
-    expect(await amend('web {"user":"root"}\n')).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining(`${OLD}.json is damaged and stays as it is`),
-    });
+    expect(await amend('web {"restarts":["a"]}\n')).toEqual(SILENT);
     expect(master.read(`${OLD}.json`)).toBe("{");
   });
 });

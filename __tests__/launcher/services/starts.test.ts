@@ -294,7 +294,8 @@ describe("a further replica", () => {
 });
 
 it("restarts the healthy tasks of services that follow a task, once no replica waits for the room they would leave", async () => {
-  host.install(definitionOf(DB, { [LABELS.restarts]: "web" }));
+  host.install(definitionOf(DB));
+  host.amend("db", { restarts: ["web"] });
   host.install(definitionOf(id("large-1"), {}, TOO_LARGE));
   host.add(frameworkJson("F", taskJson(WEB)));
   await host.start(30);
@@ -309,7 +310,8 @@ describe("a follower", () => {
   const ROUTES = { [LABELS.routes]: "5 80" };
   const ELSEWHERE = { id: "N", leader: "master@10.0.0.2:5050" };
   beforeEach(() => {
-    host.install(definitionOf(DB, { [LABELS.restarts]: "web" }));
+    host.install(definitionOf(DB));
+    host.amend("db", { restarts: ["web"] });
     host.add(frameworkJson("F", taskJson(WEB, { labels: ROUTES })));
   });
 

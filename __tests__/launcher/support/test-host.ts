@@ -1,3 +1,4 @@
+import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { Command, Context, LauncherClient } from "../../../machines/launcher/commands/command";
 import { runCommand } from "../../../machines/launcher/commands/run-command";
 import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
@@ -73,6 +74,10 @@ export class TestHost implements Host {
     this.files.put(`${this.paths.tasks}/${id}.json`, `${JSON.stringify(definition)}\n`);
     const line = `${id} ${labelOf(definition, "definition")} ${generation}\n`;
     if (isWanted) this.files.put(`${this.paths.tasks}/${replica}.wanted`, line);
+  }
+
+  public amend(name: string, amendment: Amendment): void {
+    this.files.put(`${this.paths.tasks}/${name}.amendment`, JSON.stringify(amendment));
   }
 
   /**

@@ -255,7 +255,7 @@ function addFollowers(effects: Effects, tasks: Tasks): void {
   // The loop also visits what it adds.
   for (const service of starting) {
     const { name, resource, amendment } = service;
-    const followers = amendment.restarts?.split(" ") ?? [];
+    const followers = amendment.restarts ?? [];
     const isCertain = effects.get(service)?.action !== "may-restart";
     for (const [other, own] of followers.length === 0 ? [] : effects) {
       const isFollower = followers.includes(other.name) && other.resource.cluster === resource.cluster;

@@ -13,6 +13,7 @@ import {
   type ServiceAddress,
 } from "../../runtime/feed/network-tables";
 import type { Rows, Tables } from "../../runtime/feed/table";
+import { remembering } from "../../runtime/model/cached";
 import { parseTaskId } from "../../runtime/model/ids";
 import { groupBy } from "../../runtime/model/view";
 
@@ -75,15 +76,19 @@ function rowOf(address: string, running: readonly string[], service: ServiceAddr
 /** All addresses that an agent translates. It remembers the replicas that have gone, because clients may still have their addresses. */
 export class AllAddresses {
   private readonly serviceAt = new Map<string, string>();
-  private inputs: readonly unknown[] = [];
-  private rows?: Rows<ServiceAddress>;
+  private readonly rowsOf = remembering(this.withReplicas.bind(this));
 
   /** The same object until the tables change; undefined while they lack the fixed addresses. */
   public of(tables: Tables): Rows<ServiceAddress> | undefined {
-    const inputs = [tables.get(ADDRESSES), tables.get(APPLICATIONS), tables.get(NAMED_TASKS)] as const;
-    const [services, applications, tasks] = inputs;
-    if (services === undefined) return undefined;
-    if (inputs.every((input, index) => input === this.inputs[index])) return this.rows;
+    const services = tables.get(ADDRESSES);
+    return services && this.rowsOf(services, tables.get(APPLICATIONS), tables.get(NAMED_TASKS));
+  }
+
+  private withReplicas(
+    services: Rows<ServiceAddress>,
+    applications?: Rows<Application>,
+    tasks?: Rows<NamedTask>,
+  ) {
     const replicas = applications && tasks ? namedReplicas(applications, [...tasks.values()], services) : [];
     for (const { address, service } of replicas)
       if (address !== undefined) this.serviceAt.set(address, service);
@@ -94,7 +99,6 @@ export class AllAddresses {
       if (service === undefined) this.serviceAt.delete(address);
       else added.set(address, rowOf(address, runningAt.get(address) ?? [], service));
     }
-    this.inputs = inputs;
-    return (this.rows = added.size === 0 ? services : new Map([...services, ...added]));
+    return added.size === 0 ? services : new Map([...services, ...added]);
   }
 }

@@ -2,12 +2,15 @@
 import {
   ADDRESSES,
   APPLICATIONS,
+  type Member,
   MEMBERS,
   NAMED_PROCESSES,
   NAMED_TASKS,
   POLICIES,
+  type Policies,
 } from "../../runtime/feed/network-tables";
-import type { Tables } from "../../runtime/feed/table";
+import type { Rows, Tables } from "../../runtime/feed/table";
+import { remembering } from "../../runtime/model/cached";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { AgentServers } from "./agent-servers";
@@ -24,6 +27,8 @@ export const followNames: StartFollower = (machine, wake) => {
   const [agentServers, taskServers] = [new AgentServers(machine), new TaskServers(machine, wake)];
   const frameworks = new FrameworkHosts(machine, wake);
   const fixedIn = keepFixed(machine);
+  const offlineOf = remembering(offlineContainers);
+  const hasOffline = remembering((all?: Policies) => [...(all?.values() ?? [])].some((one) => one.isOffline));
   /** The cluster that the files describe, and all from which they were last made without a failure. */
   let written: Cluster | undefined;
   let applied: readonly unknown[] = [];
@@ -32,7 +37,8 @@ export const followNames: StartFollower = (machine, wake) => {
     const [tasks, processes] = [tables.get(NAMED_TASKS), tables.get(NAMED_PROCESSES)];
     const [applications, fixed, { resolved }] = [tables.get(APPLICATIONS), fixedIn(tables), frameworks];
     if (tasks === undefined || processes === undefined) return;
-    const offline = offlineContainers(address, tables);
+    const policies = tables.get(POLICIES);
+    const offline = offlineOf(address, hasOffline(policies) ? tables.get(MEMBERS) : undefined, policies);
     const inputs = [tasks, processes, applications, fixed, resolved, offline.join()];
     const cluster = withLacking({ tasks, processes }, written);
     // The files of an earlier process have the tasks that a new leader does not know yet.
@@ -58,12 +64,10 @@ export const followNames: StartFollower = (machine, wake) => {
 };
 
 /** The containers of an agent whose Compose networks are all `internal`. */
-function offlineContainers(agent: string, tables: Tables): string[] {
-  const policies = tables.get(POLICIES);
-  return [...(tables.get(MEMBERS)?.values() ?? [])]
+const offlineContainers = (agent: string, members?: Rows<Member>, policies?: Policies): string[] =>
+  [...(members?.values() ?? [])]
     .filter((one) => one.agent === agent && policies?.get(one.service)?.isOffline)
     .map(({ container }) => container);
-}
 
 /** Returns a function that gets the fixed addresses, as the same object until they change. Their file serves while the table is missing. */
 function keepFixed({ files, root }: Machine): (tables: Tables) => Fixed {

@@ -1,5 +1,14 @@
-import { ADDRESSES, AGENTS, isAnyProtected, MEMBERS, POLICIES } from "../../runtime/feed/network-tables";
+import {
+  ADDRESSES,
+  AGENTS,
+  isAnyProtected,
+  type Member,
+  MEMBERS,
+  POLICIES,
+  type Policies,
+} from "../../runtime/feed/network-tables";
 import type { Rows, Tables } from "../../runtime/feed/table";
+import { remembering } from "../../runtime/model/cached";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { containersOf, watchContainers } from "../network/containers";
@@ -27,7 +36,12 @@ export function withProtection(others: readonly StartFollower[]): StartFollower[
 
 /** Gives each container of this agent its rules. One that the tables no longer list keeps those that it has. */
 class Protection implements Follower {
-  private listed?: { readonly source: readonly unknown[]; readonly rules: Rows<ContainerRules> };
+  private readonly rulesOf = remembering(
+    (members: Rows<Member>, policies: Policies, hasAddresses: boolean) => {
+      this.holdTasks(hasAddresses || isAnyProtected(policies));
+      return ownRules(this.machine.address, members, policies);
+    },
+  );
   private wanted: Rows<ContainerRules> = new Map();
   private definitions?: string;
   /** The agents for which those were looked up, while they are kept up to date. */
@@ -71,12 +85,7 @@ class Protection implements Follower {
   private listedIn(tables: Tables): Rows<ContainerRules> {
     const [members, policies] = [tables.get(MEMBERS), tables.get(POLICIES)];
     if (members === undefined || policies === undefined) return new Map();
-    const hasAddresses = Boolean(tables.get(ADDRESSES)?.size);
-    const source = [members, policies, hasAddresses];
-    if (this.listed?.source.every((one, index) => one === source[index])) return this.listed.rules;
-    this.holdTasks(hasAddresses || isAnyProtected(policies));
-    this.listed = { source, rules: ownRules(this.machine.address, members, policies) };
-    return this.listed.rules;
+    return this.rulesOf(members, policies, Boolean(tables.get(ADDRESSES)?.size));
   }
 
   /** While the file `follows` exists, even tasks without protection wait for this program before they start. */

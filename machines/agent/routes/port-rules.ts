@@ -1,7 +1,8 @@
 /** Published ports, and the rules of nftables by which the kernel forwards them: https://www.netfilter.org/projects/nftables/manpage.html */
 import { DNS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../../lib/contracts/ports";
+import type { DeclaredPort } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
-import type { DeclaredPort, RouterSettings, Service } from "./routes";
+import type { RouterSettings, Service } from "./routes";
 
 export interface ForwardedPort extends DeclaredPort {
   readonly task: string;

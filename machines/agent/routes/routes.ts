@@ -1,4 +1,5 @@
 /** The routes and published ports of services. The masters read the same lines with the router's `lib/routes.jq`. */
+import type { DeclaredRoute, ServiceRoutes } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 
 /** The router's `settings.json` on an agent. */
@@ -14,49 +15,7 @@ export interface RouterSettings {
   readonly dnsPort?: number;
 }
 
-export interface DeclaredRoute {
-  /** A name, `*.NAME`, or none for all others. */
-  readonly host?: string;
-  /** Empty for all paths. It has a final slash only with `pathMatch`. */
-  readonly path: string;
-  readonly pathMatch?: "prefix" | "exact";
-  readonly taskPath?: string;
-  readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
-  readonly requestHeaders?: Readonly<Record<string, string>>;
-  readonly responseHeaders?: Readonly<Record<string, string>>;
-  readonly compress?: boolean;
-  /** The lines of an htpasswd file, which count instead of `login`. */
-  readonly users?: readonly (readonly [name: string, hash: string])[];
-  readonly port?: number;
-  readonly redirectTo?: string;
-  readonly cidrs?: readonly string[];
-  /** Shown while no replica serves. */
-  readonly page?: string;
-  /** SHA-256 of the credentials of basic authentication. */
-  readonly login?: string;
-  readonly certificate: "automatic" | "own" | "none";
-  /** The chain and the key of your own certificate. */
-  readonly pem?: string;
-  readonly pemId?: string;
-  /** Whether Let's Encrypt would accept the host name. */
-  readonly isPublic?: boolean;
-}
-
-export interface DeclaredPort {
-  readonly port: number;
-  readonly protocol: string;
-  readonly taskPort: number;
-  readonly cidrs: readonly string[];
-  readonly keepClientAddress?: boolean;
-}
-
-export interface Service {
-  readonly task: string;
-  /** The declared number of replicas. */
-  readonly copies: number;
-  readonly routes: readonly DeclaredRoute[];
-  readonly ports?: readonly DeclaredPort[];
-}
+export type Service = ServiceRoutes & { readonly task: string };
 
 /** Its `certificate` is the kind that it gets with the settings of the cluster. */
 export type Route = DeclaredRoute & Pick<Service, "task" | "copies">;

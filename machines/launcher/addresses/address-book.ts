@@ -1,10 +1,10 @@
 import type { FixedAddress } from "../../../lib/contracts/address-format";
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Launcher } from "../daemon/part";
+import { amendedNames, amendmentFile, readAmendment } from "../model/amendment";
 import { isDamaged } from "../model/damage";
 import { readRemovals, type Removals } from "../model/removals";
-import { amendedNames, amendmentFile } from "../protection/policies";
-import { ADDRESSES_ASSET, assignmentsFile, readFixedAddress, servedFile } from "./address-files";
+import { ADDRESSES_ASSET, assignmentsFile, servedFile } from "./address-files";
 import { type Assignment, assignmentsText, merged, parseAssignments, withNames } from "./assignments";
 
 /** Seconds that Mesos gives a task without a kill policy. */
@@ -37,7 +37,7 @@ export class AddressBook {
     const { host } = this.launcher;
     if (name === undefined) this.declared.clear();
     for (const one of name === undefined ? amendedNames(host) : [name]) {
-      const address = readFixedAddress(host, one);
+      const address = readAmendment(host, one)?.address;
       if (address === undefined) this.declared.delete(one);
       else this.declared.set(one, address);
     }

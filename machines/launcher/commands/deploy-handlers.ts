@@ -27,7 +27,11 @@ export const DEPLOY_HANDLERS: Handlers<DeployRequests & WaitRequests> = {
   "check-agents": checkAgents,
   "declare-aliases": declareAliases,
   "drop-former-links": dropFormerLinks,
-  "end-outgoing": { isHosted: () => true, run: (context, { owner }) => endOutgoing(context, owner) },
+  "end-outgoing": {
+    // The launcher's process cannot remove the records of a replaced master.
+    isHosted: ({ files, paths }) => files.list(paths.handOver).length === 0,
+    run: (context, { owner }) => endOutgoing(context, owner),
+  },
   "hold-secrets": holdSecrets,
   "install-job": installJob,
   "install-service": installService,

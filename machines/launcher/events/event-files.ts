@@ -3,7 +3,7 @@
  * has the state after all events before the newest file.
  */
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Host, Store } from "../../runtime/system/ports";
 import type { ClusterEvent } from "./event";
 import { Known, type KnownJson } from "./known";
 
@@ -11,13 +11,11 @@ import { Known, type KnownJson } from "./known";
 const FILE_CHARACTERS = 256 * 1024;
 const FILES = 16;
 
-type Reader = Pick<Host, "files" | "paths">;
+const folderOf = ({ paths }: Store): string => `${paths.root}/events`;
+const fileOf = (host: Store, number: number): string => `${folderOf(host)}/${number}.jsonl`;
+const knownFile = (host: Store): string => `${folderOf(host)}/known.json`;
 
-const folderOf = ({ paths }: Reader): string => `${paths.root}/events`;
-const fileOf = (host: Reader, number: number): string => `${folderOf(host)}/${number}.jsonl`;
-const knownFile = (host: Reader): string => `${folderOf(host)}/known.json`;
-
-function fileNumbers(host: Reader): number[] {
+function fileNumbers(host: Store): number[] {
   const names = host.files.list(folderOf(host)).filter((name) => /^\d+\.jsonl$/.test(name));
   return names.map((name) => parseInt(name, 10)).sort((a, b) => a - b);
 }
@@ -28,7 +26,7 @@ export class EventReader {
 
   /** @param file the number of the first file to read */
   constructor(
-    private readonly host: Reader,
+    private readonly host: Store,
     private file = 0,
   ) {}
 

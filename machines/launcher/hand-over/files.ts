@@ -1,9 +1,7 @@
 /** The files with which a master is replaced. */
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
-
-type Store = Pick<Host, "files" | "paths">;
+import type { Host, Store } from "../../runtime/system/ports";
 
 /** If the replacement fails, runs start again after this time, in seconds. */
 const HOLD_SEC = 1800;

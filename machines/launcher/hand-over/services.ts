@@ -5,6 +5,7 @@ import type { Scale } from "../../../lib/contracts/scale-format";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
+import { outgoingFrom } from "../commands/services/outgoing";
 import { pausedFile, unstartedFile } from "../commands/services/service-files";
 import type { DesiredTask } from "../commands/services/wanted";
 import { readCompletion, writeCompletion } from "../model/completion";
@@ -28,6 +29,7 @@ export function serviceHandOver(host: Host, service: Service): HandOver {
     pin: currentPinWord(host, name),
     // After `--no-start`, the next deploy is meant to start it.
     pausedAt: isPaused && !host.files.exists(unstartedFile(host, name)) ? pausedAt : undefined,
+    outgoingFrom: outgoingFrom(host, name),
     service: { completions, scale, hasServed },
   };
 }

@@ -12,7 +12,7 @@
  */
 import type { JobSettings } from "../../../lib/contracts/task-spec";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 import { parseRuns, type Run } from "./runs";
 
 /** The settings by which the launcher decides when a job runs. It has no secret. */
@@ -47,32 +47,30 @@ export interface Refusal {
   readonly why: string;
 }
 
-type Reader = Pick<Host, "files" | "paths">;
-
 export function jobFile(
-  { paths }: Reader,
+  { paths }: Store,
   job: string,
   kind: "json" | "job" | "asked" | "former" | "paused" | "runs",
 ): string {
   return `${paths.jobs}/${job}.${kind}`;
 }
 
-export function isPaused(host: Reader, job: string): boolean {
+export function isPaused(host: Store, job: string): boolean {
   return host.files.exists(jobFile(host, job, "paused"));
 }
 
 /** A deploy accepts a run with one of these hashes like a run of the installed definition. */
-export function formerHashes(host: Reader, job: string): string[] {
+export function formerHashes(host: Store, job: string): string[] {
   return host.files.read(jobFile(host, job, "former"))?.match(/\S+/g) ?? [];
 }
 
-export function writeFormerHashes(host: Reader, job: string, hashes: readonly string[]): void {
+export function writeFormerHashes(host: Store, job: string, hashes: readonly string[]): void {
   if (hashes.length === 0) host.files.remove(jobFile(host, job, "former"));
   else host.files.write(jobFile(host, job, "former"), `${hashes.join("\n")}\n`);
 }
 
 /** The files about jobs that a reboot removes. */
-export function statusFiles({ paths }: Reader) {
+export function statusFiles({ paths }: Store) {
   const folder = `${paths.run}/jobs`;
   return {
     folder,
@@ -84,7 +82,7 @@ export function statusFiles({ paths }: Reader) {
   };
 }
 
-export function jobNames({ files, paths }: Reader): string[] {
+export function jobNames({ files, paths }: Store): string[] {
   const names = files.list(paths.jobs).filter((file) => file.endsWith(".job"));
   return names.map((file) => file.slice(0, -".job".length));
 }
@@ -94,7 +92,7 @@ export function jobNames({ files, paths }: Reader): string[] {
  *
  * @param runs its record, if the caller has that already
  */
-export function readJob(host: Reader, name: string, runs?: readonly Run[]): Job | undefined {
+export function readJob(host: Store, name: string, runs?: readonly Run[]): Job | undefined {
   const line = host.files.read(jobFile(host, name, "job"));
   if (line === undefined) return undefined;
   const refusal = /^(\d+) (.*)/.exec(host.files.read(statusFiles(host).refusal(name)) ?? "");

@@ -1,11 +1,9 @@
 /** The file `TASK.completion` beside a definition with `mayComplete`. It exists once a task of that definition has exited with 0, or has failed for good. */
 import type { Completion } from "../../../lib/contracts/hand-over-format";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 
 export type { Completion };
-
-type Store = Pick<Host, "files" | "paths">;
 
 export function completionFile({ paths }: Store, task: string): string {
   return `${paths.tasks}/${task}.completion`;

@@ -1,10 +1,8 @@
 /** Recognises damaged files. A failing disk can leave them empty or cut short. */
 import { basename, dirname } from "path";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Host, Store } from "../../runtime/system/ports";
 import { hasHash } from "./task-files";
-
-type Store = Pick<Host, "files" | "paths">;
 
 export const REPAIR = "run cdktf-mesos deploy --repair";
 

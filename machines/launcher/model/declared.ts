@@ -16,7 +16,8 @@ import type { Scale } from "../../../lib/contracts/scale-format";
 import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
 import type { View } from "../../runtime/model/view";
-import type { Host } from "../../runtime/system/ports";
+import type { Host, Store } from "../../runtime/system/ports";
+import { readAmendment } from "./amendment";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
 import { readScale } from "./scale";
@@ -70,18 +71,16 @@ export interface Service {
   readonly scale?: Scale;
 }
 
-type Reader = Pick<Host, "files" | "paths">;
-
-export const servedFile = ({ paths }: Reader, name: string): string => `${paths.tasks}/${name}.served`;
+export const servedFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}.served`;
 
 /** Reads one service. Its lists are empty if this master does not have it. */
-export function readService(host: Reader, name: string): Service {
+export function readService(host: Store, name: string): Service {
   const own = host.files.list(host.paths.tasks).filter((file) => serviceOfFile(file) === name);
   return serviceOf(host, name, own);
 }
 
 /** Reads all services that have a definition, by their names. */
-export function readServices(host: Reader): Map<string, Service> {
+export function readServices(host: Store): Map<string, Service> {
   const filesOf = new Map<string, string[]>();
   for (const file of host.files.list(host.paths.tasks)) {
     const name = serviceOfFile(file);
@@ -128,19 +127,19 @@ export function hasCompleted({ completion }: Installed): boolean {
 }
 
 /** Undefined if the file is missing or damaged. */
-export function readDefinition({ files, paths }: Reader, task: string): TaskInfo | undefined {
+export function readDefinition({ files, paths }: Store, task: string): TaskInfo | undefined {
   return parseJson<TaskInfo>(files.read(`${paths.tasks}/${task}.json`));
 }
 
 /** The resources that a task would ask Mesos for now. */
-export function needsOf(host: Reader, task: Installed): TaskInfo["resources"] {
+export function needsOf(host: Store, task: Installed): TaskInfo["resources"] {
   const definition = task.hasVolumes ? readDefinition(host, task.id) : undefined;
   if (definition === undefined) return task.resources;
   return withShares(task.resources, readVolumeUse(host, task.service, definition));
 }
 
 /** Whether this host starts and ends tasks: its master leads, or it is the only launcher, which can be any machine. */
-export function leads({ files, paths, address }: Reader & Pick<Host, "address">, { leader }: View): boolean {
+export function leads({ files, paths, address }: Store & Pick<Host, "address">, { leader }: View): boolean {
   if (leader === undefined) return false;
   return leader.address === address || files.read(`${paths.root}/etc/launchers`)?.trim() === "1";
 }
@@ -151,10 +150,11 @@ function serviceOfFile(file: string): string | undefined {
   )?.[1];
 }
 
-function serviceOf(host: Reader, name: string, files: readonly string[]): Service {
+function serviceOf(host: Store, name: string, files: readonly string[]): Service {
   const installed: Installed[] = [];
   const wanted: Wanted[] = [];
   const damaged: string[] = [];
+  const { restarts = [] } = readAmendment(host, name) ?? {};
   for (const file of files) {
     const path = `${host.paths.tasks}/${file}`;
     if (file.endsWith(".json")) {
@@ -162,7 +162,7 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
       if (id === undefined) continue;
       const definition = readDefinition(host, id.id);
       if (definition === undefined && isDamaged(host, path)) damaged.push(path);
-      installed.push(installedOf(host, id, definition));
+      installed.push({ ...installedOf(host, id, definition), restarts });
     } else if (!file.endsWith(".previous") && isDamaged(host, path)) damaged.push(path);
     else if (file.endsWith(".wanted")) {
       const [task = "", hash = "-", declaredAt] = (host.files.read(path) ?? "").trim().split(" ");
@@ -187,12 +187,12 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
 }
 
 /** A replica with a damaged `.wanted` file can still be restarted if it has only one definition. */
-function guessedWanted({ paths }: Reader, path: string, installed: readonly Installed[]): Wanted[] {
+function guessedWanted({ paths }: Store, path: string, installed: readonly Installed[]): Wanted[] {
   const own = installed.filter(({ replica }) => path === `${paths.tasks}/${replica}.wanted`);
   return own.length === 1 ? own.map((one) => ({ ...one, declaredAt: one.generation })) : [];
 }
 
-function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined): Installed {
+function installedOf(host: Store, id: TaskId, definition: TaskInfo | undefined): Omit<Installed, "restarts"> {
   const mayComplete = definition?.container_spec?.mayComplete;
   const { application, aliases = [], restart: limit, served, updateStrategy } = definition?.spec ?? {};
   return {
@@ -201,7 +201,6 @@ function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined)
     stopsFirst: updateStrategy === "STOP_FIRST",
     hasVolumes: (definition?.container?.volumes ?? []).length > 0,
     resources: definition?.resources ?? [],
-    restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
     names: application === undefined ? undefined : [application, ...aliases],
     isRouted: served && true,
     ...(limit !== undefined && { restartLimit: typeof limit === "number" ? limit : Infinity }),

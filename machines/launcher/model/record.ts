@@ -1,5 +1,5 @@
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 
 /** The state that the launcher keeps for a definition, for its next process and for reports. A reboot clears it. */
 export interface TaskRecord {
@@ -47,13 +47,11 @@ export const NEW_RECORD: TaskRecord = {
   isGivenUp: false,
 };
 
-type Reader = Pick<Host, "files" | "paths">;
-
-export function recordFile({ paths }: Reader, task: string): string {
+export function recordFile({ paths }: Store, task: string): string {
   return `${paths.run}/records/${task}.json`;
 }
 
-export function readRecord(host: Reader, task: string): TaskRecord {
+export function readRecord(host: Store, task: string): TaskRecord {
   return parseJson<TaskRecord>(host.files.read(recordFile(host, task))) ?? NEW_RECORD;
 }
 

@@ -9,7 +9,7 @@
  */
 import { generationAt } from "../../../lib/contracts/generation";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Host, Store } from "../../runtime/system/ports";
 import type { Service } from "./declared";
 
 const REMEMBERED = 1000;
@@ -32,8 +32,6 @@ export function versionOf({ wanted, installed }: Service): number | undefined {
     undefined
   );
 }
-
-type Store = Pick<Host, "files" | "paths">;
 
 const folderOf = ({ paths }: Store): string => `${paths.root}/removed`;
 

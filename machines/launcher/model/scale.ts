@@ -4,9 +4,7 @@
  */
 import type { Scale } from "../../../lib/contracts/scale-format";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
-
-type Store = Pick<Host, "files" | "paths">;
+import type { Store } from "../../runtime/system/ports";
 
 export const scaleFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}.scale`;
 

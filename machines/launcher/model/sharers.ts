@@ -5,17 +5,17 @@
  * `NAME.sharers` keeps the sharers that a deploy has taken away. Each counts only while it lists this service too.
  */
 import { parseJson, type Sharers } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
+import { readAmendment } from "./amendment";
 
-type Store = Pick<Host, "files" | "paths">;
 type Entries = [volume: string, others: readonly string[]][];
 
 const entriesOf = (sharers: Sharers): Entries => Object.entries(sharers) as Entries;
 
 export const formerSharersFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}.sharers`;
 
-function declared({ files, paths }: Store, name: string): Sharers {
-  return parseJson<{ sharers?: Sharers }>(files.read(`${paths.tasks}/${name}.amendment`))?.sharers ?? {};
+function declared(host: Store, name: string): Sharers {
+  return readAmendment(host, name)?.sharers ?? {};
 }
 
 function former(host: Store, name: string): Sharers {

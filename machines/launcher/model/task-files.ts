@@ -6,9 +6,7 @@ import { createHash, randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import { FILE_PREFIX, type TaskInfo, type Variable } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
-
-type Store = Pick<Host, "files" | "paths">;
+import type { Store } from "../../runtime/system/ports";
 
 const folderOf = ({ paths }: Store, name: string): string => `${paths.root}/files/${name}`;
 

@@ -8,7 +8,7 @@ import {
   type TaskInfo,
   volumeResources,
 } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 import { readScale } from "./scale";
 import { sharersOf } from "./sharers";
 
@@ -24,7 +24,7 @@ export type VolumeUse = ReadonlyMap<string, readonly string[]>;
  * @param replicas the number to which the service is scaled, if it is
  */
 export function readVolumeUse(
-  host: Pick<Host, "files" | "paths">,
+  host: Store,
   service: string,
   definition: TaskInfo,
   replicas = readScale(host, service)?.replicas,

@@ -4,9 +4,10 @@
  * `pins/NAME/history` has a line `GENERATION TAG@DIGEST` for each, the newest first. A tag alone stands for the agents' own copies,
  * whose digest is not known. A pull does not replace these, because it asks for a digest.
  */
+import type { Store } from "../../runtime/system/ports";
 import { formatVersions, parseVersions, type Version } from "../commands/images/versions";
 import type { Declared } from "./current";
-import { digestOf, isFloating, pinsFolder, type Store, tagOf } from "./pins";
+import { digestOf, isFloating, pinsFolder, tagOf } from "./pins";
 
 /** The version that runs, and three before it. */
 const KEPT = 4;

@@ -7,9 +7,7 @@
 import { isTag, tagKey } from "../../../lib/contracts/pin-format";
 import { imageOf, type TaskInfo } from "../../runtime/model/definition";
 import type { View } from "../../runtime/model/view";
-import type { Host } from "../../runtime/system/ports";
-
-export type Store = Pick<Host, "files" | "paths">;
+import type { Store } from "../../runtime/system/ports";
 
 export const pinsFolder = ({ paths }: Store): string => `${paths.root}/pins`;
 

@@ -1,30 +1,20 @@
 /** The policies of services and jobs, which are part of their amendments. So a change of one restarts no task. */
 import type { Policy, PolicyLink } from "../../../lib/contracts/policy-format";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
+import { readAmendment } from "../model/amendment";
 
 export * from "../../../lib/contracts/policy-format";
-
-type Store = Pick<Host, "files" | "paths">;
-
-const AMENDMENT = ".amendment";
-
-export const amendmentFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}${AMENDMENT}`;
 
 /** The folder with a file for each service that has lost links in a deploy that is not finished. */
 export const formerLinksFolder = ({ paths }: Store): string => `${paths.root}/former-links`;
 
 /** The policy of a service with its former links, or undefined if this master has no amendment of it. */
 export function readPolicy(host: Store, name: string): Policy | undefined {
-  const amendment = parseJson<{ policy?: Policy }>(host.files.read(amendmentFile(host, name)));
+  const amendment = readAmendment(host, name);
   if (amendment?.policy?.keepsFormer !== true) return amendment && (amendment.policy ?? {});
   const former = parseJson<PolicyLink[]>(host.files.read(`${formerLinksFolder(host)}/${name}`)) ?? [];
   return { ...amendment.policy, links: [...(amendment.policy.links ?? []), ...former] };
-}
-
-export function amendedNames({ files, paths }: Store): string[] {
-  const names = files.list(paths.tasks).filter((file) => file.endsWith(AMENDMENT));
-  return names.map((file) => file.slice(0, -AMENDMENT.length));
 }
 
 /** Notes the links that a service is about to lose. Its replicas need them until the deploy has updated them, and after a rollback. */

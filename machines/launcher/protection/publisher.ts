@@ -13,11 +13,12 @@ import { hostOf, isLive } from "../../runtime/model/mesos-json";
 import { type Agent, isSettled, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/topic-writer";
+import { amendedNames, amendmentFile } from "../model/amendment";
 import { isDamaged } from "../model/damage";
 import { membersOf } from "./members";
 import { Newcomers } from "./newcomers";
 import { servicesWithOneOffs, withOwnNetworks } from "./one-offs";
-import { amendedNames, amendmentFile, type Policy, readPolicy } from "./policies";
+import { type Policy, readPolicy } from "./policies";
 import { RefusalLog } from "./refusal-log";
 
 /** A reload of this name, which no service has, reads all policies at once and no definitions. */

@@ -8,7 +8,7 @@ import {
 } from "../../../lib/contracts/policy-advice";
 import { isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
 import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Host, Store } from "../../runtime/system/ports";
 import { VISITOR } from "./members";
 import type { PolicyLink } from "./policies";
 
@@ -92,11 +92,11 @@ export type KeptRefusal = Refusal & { readonly text: string; readonly isDropped:
 
 export const refusalsFile = ({ paths }: Pick<Host, "paths">): string => `${paths.run}/refusals.json`;
 
-export function readRefusals(host: Pick<Host, "files" | "paths">): KeptRefusal[] {
+export function readRefusals(host: Store): KeptRefusal[] {
   return parseJson<KeptRefusal[]>(host.files.read(refusalsFile(host))) ?? [];
 }
 
 /** The dropped connections of a service or a job, which may be why it fails. */
-export function droppedOf(host: Pick<Host, "files" | "paths">, name: string): KeptRefusal[] {
+export function droppedOf(host: Store, name: string): KeptRefusal[] {
   return readRefusals(host).filter((one) => one.service === name && one.isDropped);
 }

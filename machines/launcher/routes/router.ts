@@ -2,22 +2,20 @@
 import { parseJson } from "../../runtime/model/definition";
 import type { Agent } from "../../runtime/model/view";
 import { encrypt, idOf } from "../../runtime/router/encryption";
-import type { Host } from "../../runtime/system/ports";
+import type { Host, Store } from "../../runtime/system/ports";
 import { hasFormat } from "../model/format";
-
-type Reader = Pick<Host, "files" | "paths">;
 
 /** Mesos serves the shared files, and need not run as root. */
 const READABLE = 0o644;
 
 /** Undefined if the cluster has no router. */
-export function routerSecret({ files, paths }: Reader): string | undefined {
+export function routerSecret({ files, paths }: Store): string | undefined {
   if (!files.exists(`${paths.router}/lib/router.sh`)) return undefined;
   return files.read(`${paths.routerSettings}/secret`)?.replace(/\n+$/, "");
 }
 
 /** The agents that have a router: all with the present format, but for those that AWS scales. */
-export function routersAmong({ files, paths }: Reader, agents: readonly Agent[]): Agent[] {
+export function routersAmong({ files, paths }: Store, agents: readonly Agent[]): Agent[] {
   const { scaledGroups = [] } =
     parseJson<{ scaledGroups?: string[] }>(files.read(`${paths.routerSettings}/settings.json`)) ?? {};
   return agents.filter((agent) => hasFormat(agent) && !scaledGroups.some((one) => one in agent.resources));
@@ -34,18 +32,18 @@ export async function queryRoutes(host: Host, lines: string, filter: string): Pr
 }
 
 /** Offers a text to the other masters. */
-export function share({ files, paths }: Reader, secret: string, name: string, text: string): void {
+export function share({ files, paths }: Store, secret: string, name: string, text: string): void {
   files.makeFolder(`${paths.routes}/public`, 0o755);
   files.write(`${paths.routes}/public/${name}`, encrypt(secret, text), READABLE);
   files.write(`${paths.routes}/${name}.id`, `${idOf(secret, text)}\n`, READABLE);
 }
 
 /** Writes a file below the shared folder, unless it has this text already. */
-export function writeShared({ files, paths }: Reader, name: string, text: string): void {
+export function writeShared({ files, paths }: Store, name: string, text: string): void {
   const file = `${paths.routes}/${name}`;
   if (files.read(file) !== text) files.write(file, text, READABLE);
 }
 
-export function readShared({ files, paths }: Reader, name: string): string | undefined {
+export function readShared({ files, paths }: Store, name: string): string | undefined {
   return files.read(`${paths.routes}/${name}`);
 }

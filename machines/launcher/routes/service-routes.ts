@@ -1,5 +1,7 @@
 /** The routes of services. `tasks/NAME.routes` has the line of one. It is no part of the definition, so other routes restart no task. */
 import type { Upload } from "../../../lib/contracts/requests/deploys";
+import type { ServiceRoutes } from "../../runtime/feed/route-tables";
+import { parseJson } from "../../runtime/model/definition";
 import { parseTaskId } from "../../runtime/model/ids";
 import { idOf } from "../../runtime/router/encryption";
 import type { Host } from "../../runtime/system/ports";
@@ -12,6 +14,16 @@ const LOCK_SEC = 900;
 export function routesFile({ paths }: Host, name: string): string {
   return `${paths.tasks}/${name}.routes`;
 }
+
+/** Undefined if the line is missing or damaged. */
+export function parseRouting(line = ""): Partial<ServiceRoutes> | undefined {
+  return parseJson(line.slice(line.indexOf(" ") + 1));
+}
+
+export const readRouting = ({ files }: Host, file: string) => parseRouting(files.read(file));
+
+export const routingLine = (name: string, routing: Partial<ServiceRoutes>): string =>
+  `${name} ${JSON.stringify(routing)}`;
 
 /** The routes of all services, or of all but some. Damaged ones are left out: routers keep those of a service that still has replicas. */
 export function routeLines({ files, paths }: Host, except: readonly string[] = []): string[] {

@@ -1,9 +1,9 @@
 import type { Scale } from "../../../lib/contracts/scale-format";
 import type { Host } from "../../runtime/system/ports";
-import { definitionFile, wantedFile } from "../commands/services/service-files";
+import { awaitedRoutesFile, definitionFile, wantedFile } from "../commands/services/service-files";
 import { readDefinition, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
-import { installRoutes, routesFile } from "../routes/service-routes";
+import { installRoutes, readRouting, routesFile, routingLine } from "../routes/service-routes";
 
 /** Writes the files for another number of replicas. The caller holds the lock of the service, and then has the launcher reload it. */
 export async function applyScale(host: Host, service: Service, scale: Scale): Promise<void> {
@@ -36,8 +36,10 @@ function addReplicas(host: Host, { name, wanted }: Service, count: number): void
 }
 
 /** Routers have a fixed number of places for the replicas of a service. */
-export async function widenRoutes(host: Host, name: string, count: number): Promise<void> {
-  const line = host.files.read(routesFile(host, name));
-  if (line?.endsWith("\n"))
-    await installRoutes(host, name, line.trimEnd().replace(/"copies":\d+/, `"copies":${count}`));
+export async function widenRoutes(host: Host, name: string, copies: number): Promise<void> {
+  const [awaited, served] = [awaitedRoutesFile, routesFile].map((fileOf) =>
+    readRouting(host, fileOf(host, name)),
+  );
+  if (awaited) host.files.write(awaitedRoutesFile(host, name), routingLine(name, { ...awaited, copies }));
+  if (served) await installRoutes(host, name, routingLine(name, { ...served, copies }));
 }

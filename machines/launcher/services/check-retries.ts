@@ -3,7 +3,7 @@
  * a new task is ready, and waits for `retries` failures, as Docker does.
  */
 import type { TaskInfo } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 
 /** A folder that only the task's executor sees; see `machines/agent/start/supervision.ts`. */
 const TASK_STATE = "/run/cdktf-mesos-task";
@@ -43,7 +43,7 @@ export function eagerSecOf(definition: TaskInfo): number {
 }
 
 /** The definition as Mesos gets it. */
-export function withRetries({ files, paths }: Pick<Host, "files" | "paths">, definition: TaskInfo): TaskInfo {
+export function withRetries({ files, paths }: Store, definition: TaskInfo): TaskInfo {
   const eagerSec = eagerSecOf(definition);
   const retries = retriesOf(definition) ?? (eagerSec > 0 ? 1 : undefined);
   const check: Check = definition.health_check ?? {};

@@ -1,7 +1,7 @@
 /** The last changes to a definition, just before `mesos-execute` gets it. */
 import { withStartVariable } from "../../../lib/contracts/start-variable";
 import { parseJson, type TaskInfo } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 import { withFiles } from "../model/task-files";
 import { readPolicy } from "../protection/policies";
 
@@ -11,11 +11,7 @@ import { readPolicy } from "../protection/policies";
  * @param name of the service or job
  * @param text the definition as JSON, with the values of all secrets
  */
-export function forMesos(
-  host: Pick<Host, "files" | "paths">,
-  name: string,
-  text: string,
-): { json: string; hasFiles: boolean } {
+export function forMesos(host: Store, name: string, text: string): { json: string; hasFiles: boolean } {
   const definition = parseJson<TaskInfo>(text);
   if (definition?.container_spec === undefined)
     return {

@@ -1,10 +1,9 @@
-import type { Amendment } from "../../../lib/contracts/amendment-format";
-import { parseJson, volumeResources } from "../../runtime/model/definition";
+import { volumeResources } from "../../runtime/model/definition";
 import type { Agent, Task } from "../../runtime/model/view";
 import type { Context } from "../commands/command";
-import { amendmentText } from "../commands/services/amendments";
 import type { Launcher } from "../daemon/part";
 import { moveAside } from "../drains/move-aside";
+import { readAmendment } from "../model/amendment";
 import { hasCompleted, type Installed, inUse, needsOf } from "../model/declared";
 import { readPolicy } from "../protection/policies";
 import { type Demand, keeping, keptFrom, nextToMove } from "./room-rules";
@@ -102,7 +101,7 @@ export class VolumeRoom {
     return this.launcher.view.tasks
       .filter((task) => task.isLive && task.agent === agent.id && task.hostPorts === undefined)
       .filter(({ closedPort }) => closedPort === undefined)
-      .filter(({ service }) => parseJson<Amendment>(amendmentText(this.context, service))?.mayMove)
+      .filter(({ service }) => readAmendment(this.context, service)?.mayMove)
       .sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
       .flatMap((task) => {
         const own = this.wantedOf(task.service).find(({ replica }) => replica === task.replica);

@@ -1,7 +1,7 @@
 /** Keeps a rollback from starting old code on data that a new image has changed. Only the agent sees the data, before each start. */
 import type { DataGuard } from "../../../lib/contracts/fill-request";
 import { imageOf, labelOf, type TaskInfo } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Store } from "../../runtime/system/ports";
 import type { Service } from "../model/declared";
 import { readUpdate } from "./records";
 
@@ -11,7 +11,7 @@ import { readUpdate } from "./records";
  * @param definition as it is installed, without a pin
  */
 export function dataGuardOf(
-  host: Pick<Host, "files" | "paths">,
+  host: Store,
   { name, wanted: [first] }: Service,
   replica: number,
   definition: TaskInfo,

@@ -1,9 +1,7 @@
 /** The files with which masters undo an update: `tasks/NAME.update` for a service, and `updates/NAME` for an application. */
 import type { ApplicationDeploy } from "../../../lib/contracts/requests/deploys";
 import { parseJson, type TaskInfo } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
-
-type Store = Pick<Host, "files" | "paths">;
+import type { Host, Store } from "../../runtime/system/ports";
 
 /** The last update of a service. Its definitions contain secrets. */
 export interface ServiceUpdate {

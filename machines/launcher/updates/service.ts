@@ -4,7 +4,6 @@ import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";
 import { noteOutcome } from "../commands/images/failed-versions";
-import { amended, amendmentText, parseAmendment } from "../commands/services/amendments";
 import { keepPrevious, readPrevious } from "../commands/services/previous";
 import { previousFile } from "../commands/services/service-files";
 import { switchTo } from "../commands/services/switch-to";
@@ -108,8 +107,7 @@ export async function repeatUpdate(
   const service = readService(context, name);
   const [first] = service.wanted;
   if (first === undefined) return;
-  const amendment = parseAmendment(name, amendmentText(context, name));
-  const undone = update.undone.map((one) => amended(one, amendment));
+  const { undone } = update;
   const hashes = undone.map((one) => labelOf(one, "definition") ?? "");
   // All masters choose the same generation, which `next-generation` skips.
   const generation = first.declaredAt + 1;

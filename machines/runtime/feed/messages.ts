@@ -2,7 +2,7 @@
 import { deflateRawSync, inflateRawSync } from "zlib";
 import type { RoleAnswer } from "../aws/sts";
 import { parseJson } from "../model/definition";
-import type { Host } from "../system/ports";
+import type { Store } from "../system/ports";
 
 /** The version of the protocol. */
 export const FORMAT = 1;
@@ -14,7 +14,7 @@ export const HEARTBEAT_SEC = 4;
 export type Topic = "network" | "routes";
 
 /** Undefined on a machine that lacks it. Weave's password is on all nodes, and never crosses the network. */
-export function secretOf({ files, paths }: Pick<Host, "files" | "paths">, topic: Topic): string | undefined {
+export function secretOf({ files, paths }: Store, topic: Topic): string | undefined {
   if (topic === "network") return files.read(`${paths.secrets}/weave`)?.trim();
   return topic === "routes" ? files.read(`${paths.routerSettings}/secret`)?.trim() : undefined;
 }

@@ -2,7 +2,7 @@
 import { groupBy } from "../model/view";
 import type { Rows, Table } from "./table";
 
-/** The line `SERVICE JSON` of each service; see `machines/agent/routes/routes.ts`. */
+/** The line `SERVICE JSON` of each service, with its `ServiceRoutes`. */
 export const ROUTES: Table<string> = "routes";
 /**
  * The lines of each service: `SERVICE ADDRESS PORTS REPLICA` for each replica that may get requests, or `SERVICE` alone if it only has
@@ -27,4 +27,48 @@ export const HOLDS: Table<Hold> = "holds";
 export function rowsOfLines(text: string): Rows<string> {
   const groups = groupBy(text.match(/[^\n]+/g) ?? [], (line) => line.split(" ", 1)[0] as string);
   return new Map([...groups].map(([key, lines]) => [key, lines.join("\n")]));
+}
+
+export interface DeclaredRoute {
+  /** A name, `*.NAME`, or none for all others. */
+  readonly host?: string;
+  /** Empty for all paths. It has a final slash only with `pathMatch`. */
+  readonly path: string;
+  readonly pathMatch?: "prefix" | "exact";
+  readonly taskPath?: string;
+  readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
+  readonly requestHeaders?: Readonly<Record<string, string>>;
+  readonly responseHeaders?: Readonly<Record<string, string>>;
+  readonly compress?: boolean;
+  /** The lines of an htpasswd file, which count instead of `login`. */
+  readonly users?: readonly (readonly [name: string, hash: string])[];
+  readonly port?: number;
+  readonly redirectTo?: string;
+  readonly cidrs?: readonly string[];
+  /** Shown while no replica serves. */
+  readonly page?: string;
+  /** SHA-256 of the credentials of basic authentication. */
+  readonly login?: string;
+  readonly certificate: "automatic" | "own" | "none";
+  /** The chain and the key of your own certificate. */
+  readonly pem?: string;
+  readonly pemId?: string;
+  /** Whether Let's Encrypt would accept the host name. */
+  readonly isPublic?: boolean;
+}
+
+export interface DeclaredPort {
+  readonly port: number;
+  readonly protocol: string;
+  readonly taskPort: number;
+  readonly cidrs: readonly string[];
+  readonly keepClientAddress?: boolean;
+}
+
+/** The JSON in a line of `ROUTES`. */
+export interface ServiceRoutes {
+  /** The declared number of replicas. */
+  readonly copies: number;
+  readonly routes: readonly DeclaredRoute[];
+  readonly ports?: readonly DeclaredPort[];
 }

@@ -15,3 +15,12 @@ export function cached<T>(clock: Clock, seconds: number, find: () => Promise<T>)
     return result;
   };
 }
+
+/** Computes a result again only if an argument is another object than at the last call, as a table of the feed is after a change. */
+export function remembering<Args extends unknown[], T>(compute: (...args: Args) => T): (...args: Args) => T {
+  let last: { readonly args: Args; readonly result: T } | undefined;
+  return (...args) => {
+    if (!last?.args.every((one, index) => one === args[index])) last = { args, result: compute(...args) };
+    return last.result;
+  };
+}

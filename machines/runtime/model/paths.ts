@@ -61,3 +61,8 @@ export function serviceLock({ run }: Paths, name: string): string {
 export function offersLock({ run }: Paths): string {
   return `${run}/offers.lock`;
 }
+
+/** The names of the files with this ending, without it. */
+export function namesWith(files: readonly string[], ending: string): string[] {
+  return files.filter((file) => file.endsWith(ending)).map((file) => file.slice(0, -ending.length));
+}

@@ -1,7 +1,7 @@
 /** Requests to masters and agents, with the passwords and the certificate of this machine. */
 import * as http from "http";
 import { parseCurlSettings } from "./curl-settings";
-import type { Host } from "./ports";
+import type { Store } from "./ports";
 
 const CONNECT_MS = 2000;
 
@@ -21,10 +21,7 @@ export interface HttpRequest {
  * Sends a request, and leaves its answer and its errors to the caller. The files with the secrets are read each time, as a deploy can
  * change them. Without them, Mesos asks for no password.
  */
-export function sendToMesos(
-  { files, paths }: Pick<Host, "files" | "paths">,
-  request: HttpRequest,
-): http.ClientRequest {
+export function sendToMesos({ files, paths }: Store, request: HttpRequest): http.ClientRequest {
   const { endpoint, path, body } = request;
   const settings = parseCurlSettings(files.read(`${paths.secrets}/curl`));
   const secret = request.as === "launcher" ? files.read(`${paths.secrets}/launcher-secret`) : undefined;
@@ -60,10 +57,7 @@ export interface HttpAnswer {
 const ANSWER_MS = 5000;
 
 /** Sends a request, and reads its whole answer. Undefined if that does not come in time. */
-export function askMesos(
-  host: Pick<Host, "files" | "paths">,
-  request: HttpRequest,
-): Promise<HttpAnswer | undefined> {
+export function askMesos(host: Store, request: HttpRequest): Promise<HttpAnswer | undefined> {
   return new Promise((done) => {
     const sent = sendToMesos(host, request);
     const finish = (answer?: HttpAnswer): void => {

@@ -20,6 +20,9 @@ export interface Host {
   log(line: string, topic?: LogTopic): void;
 }
 
+/** The part of a host that most readers and writers of files need. */
+export type Store = Pick<Host, "files" | "paths">;
+
 /** All times and periods are in seconds, with fractions. */
 export interface Clock {
   /** The time since 1970. It can jump. */

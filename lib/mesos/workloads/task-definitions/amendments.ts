@@ -69,10 +69,10 @@ export class Amendments {
 
   /** The amendment of one service or job. */
   public of(taskName: string): Amendment {
-    const restarts = this.restartedAfter(taskName).join(" ");
+    const restarts = this.restartedAfter(taskName);
     return {
       entrypointWords: this.entrypoints.get(taskName),
-      restarts: restarts === "" ? undefined : restarts,
+      restarts: restarts.length === 0 ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
       address: this.addressOf(taskName),
       mayComplete: this.specOf(taskName)?.mayComplete || undefined,

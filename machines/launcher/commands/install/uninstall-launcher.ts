@@ -7,6 +7,7 @@ import type { Context } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { namesOwnedBy, type Owner, readClaims } from "../owners";
+import { endOutgoing } from "../services/outgoing";
 import { release } from "../services/release-service";
 import { removeImageStore, runInstalled } from "./programs";
 import { installLock, removeUnits } from "./units";
@@ -30,6 +31,7 @@ function declaredNames(host: Host): string[] {
 
 /** @param declared the tasks in the stack's program, which it may never have deployed */
 async function stopOwn(context: Context, owner: Owner, declared: readonly string[]): Promise<void> {
+  await endOutgoing(context, owner);
   // Such as one that it has left to a stack that was never deployed.
   for (const name of namesOwnedBy(context, owner)) await release(context, name, owner);
   await stop(

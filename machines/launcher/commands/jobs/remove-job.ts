@@ -1,9 +1,9 @@
 import { jobFile, readJob, statusFiles } from "../../jobs/job-files";
-import { unlinkAssets } from "../assets";
+import { amendmentFile } from "../../model/amendment";
 import { noteRemoval } from "../../model/removals";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
-import { amendmentFile } from "../../protection/policies";
+import { unlinkAssets } from "../assets";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeImageStore } from "../install/programs";

@@ -10,8 +10,7 @@ import { withStoredSecrets } from "../../services/preparation";
 import { fillDefinition, forAgent, withMounts } from "../../services/volume-mounts";
 import { volumesObstacle } from "../../services/volumes";
 import { type Context, Failure, requireName } from "../command";
-import { amendmentText, parseAmendment } from "../services/amendments";
-import { requireCurrent } from "../services/service-files";
+import { requireAmendment, requireCurrent } from "../services/service-files";
 import { oneOffDefinition, withoutImageVolumes } from "./definition";
 import { placeOf, requireRoom } from "./placement";
 import { sourceOf } from "./source";
@@ -52,7 +51,7 @@ export async function oneOffTask(
   const { agents, place } = placeOf(own, view.agents, isAlone);
   const fills = request.fill === "now";
   const id = oneOffId({ service: name, isAlone }, `${fills ? FILL : ""}${randomBytes(6).toString("hex")}`);
-  const { entrypointWords = 0 } = parseAmendment(name, amendmentText(context, name));
+  const { entrypointWords = 0 } = requireAmendment(context, name);
   const placed = forAgent(own, use);
   const definition = oneOffDefinition(placed, request, { id, entrypointWords, readOnly, place });
   requireRoom(definition, agents);

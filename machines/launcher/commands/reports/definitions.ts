@@ -1,20 +1,15 @@
 /** The parts of installed definitions that commands need. */
 import type { BackupCommand } from "../../../../lib/contracts/requests/reports";
-import { labelOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { jobFile, jobNames } from "../../jobs/job-files";
-import { hasCompleted, inUse, readDefinition, readService, readServices } from "../../model/declared";
+import { readAmendment } from "../../model/amendment";
+import { hasCompleted, inUse, readDefinition, readServices } from "../../model/declared";
 import { Failure, requireName } from "../command";
 
 export const dependents: Handler<"dependents"> = {
-  async run(context, { service }) {
-    const first = readService(context, requireName(service)).installed.filter(({ number }) => number === 1);
-    const names = first.flatMap(
-      ({ id }) => labelOf(readDefinition(context, id), "restarts")?.split(" ") ?? [],
-    );
-    return [...new Set(names)];
-  },
+  run: async (context, { service }) => [...(readAmendment(context, requireName(service))?.restarts ?? [])],
 };
 
 export const describeTask: Handler<"describe-task"> = {

@@ -2,12 +2,12 @@ import type { Declaration, Routes } from "../../../../lib/contracts/declaration-
 import { generationAt } from "../../../../lib/contracts/generation";
 import { imageOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
-import { readFixedAddress } from "../../addresses/address-files";
 import type { Handler } from "../../api/handler";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
+import { readAmendment } from "../../model/amendment";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { readPolicy } from "../../protection/policies";
-import { routesFile } from "../../routes/service-routes";
+import { readRouting, routesFile } from "../../routes/service-routes";
 import { readUpdate } from "../../updates/records";
 import { readClaims } from "../owners";
 
@@ -40,7 +40,7 @@ function ofService(
     restartsOthers: installed.some(({ id, restarts }) => id === first.id && restarts.length > 0),
     isUpdating: installed.some(({ id }) => !ids.has(id)),
     isUndone: readUpdate(host, name)?.undone && true,
-    address: readFixedAddress(host, name),
+    address: readAmendment(host, name)?.address,
     routes: routesOf(host, name),
   };
 }
@@ -59,14 +59,9 @@ function versionIn(definition: TaskInfo | undefined): Pick<Declaration, "spec" |
   return { spec: definition?.spec, image: imageOf(definition) };
 }
 
-type AcceptedRoute = NonNullable<Routes["routes"]>[number] & {
-  readonly login?: unknown;
-};
-
 /** The line of `accept-routes` also has the keys of certificates, and the hashes of passwords. */
 function routesOf(host: Host, name: string): Routes | undefined {
-  const line = host.files.read(routesFile(host, name))?.slice(name.length);
-  const all = parseJson<{ routes?: AcceptedRoute[]; ports?: Routes["ports"] }>(line);
+  const all = readRouting(host, routesFile(host, name));
   const routes = all?.routes?.map(({ host, path, port, redirectTo, cidrs, certificate, login, ...more }) => ({
     host,
     path,

@@ -3,9 +3,10 @@ import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";
 import { askLeader } from "../../feed/ask-leader";
 import { queryRoutes, readShared, routersAmong } from "../../routes/router";
-import { routesFile } from "../../routes/service-routes";
+import { parseRouting, routesFile } from "../../routes/service-routes";
 import { WaitEnd } from "../../updates/awaited";
 import type { Context } from "../command";
+import { portKey } from "../services/outgoing";
 
 /** On a large cluster, a message names only some of the routers that have not confirmed. */
 const NAMED_ROUTERS = 20;
@@ -30,17 +31,10 @@ export async function awaitRoutes(
   const titles = await queryRoutes(context, line, ".[] | title");
   emit({
     kind: "routed",
-    text: `the routers serve ${name} at ${[...titles, ...publishedPorts(line)].join(", ")}`,
+    text: `the routers serve ${name} at ${[...titles, ...(parseRouting(line)?.ports ?? []).map(portKey)].join(", ")}`,
   });
   if (readShared(context, "names")?.trim())
     await reportCertificates(context, await queryRoutes(context, line, ".[].host // empty"), emit);
-}
-
-/** The published ports in the line of a service, like `tcp 5432`. */
-function publishedPorts(line: string): string[] {
-  const json = line.slice(line.indexOf(" ") + 1);
-  const ports = parseJson<{ ports?: { protocol: string; port: number }[] }>(json)?.ports ?? [];
-  return ports.map(({ protocol, port }) => `${protocol} ${port}`);
 }
 
 async function awaitRouters(context: Context): Promise<void> {

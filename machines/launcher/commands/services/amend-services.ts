@@ -1,26 +1,22 @@
-import { type Amendment, isObject } from "../../../../lib/contracts/amendment-format";
+import type { Amendment } from "../../../../lib/contracts/amendment-format";
 import { parseJson } from "../../../runtime/model/definition";
-import {
-  ADDRESSES_ASSET,
-  assignmentsFile,
-  readFixedAddress,
-  servedFile,
-} from "../../addresses/address-files";
+import { ADDRESSES_ASSET, assignmentsFile, servedFile } from "../../addresses/address-files";
 import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions/shared-file";
-import { readDefinition, readService } from "../../model/declared";
+import { amendedNames, amendmentFile, readAmendment } from "../../model/amendment";
+import { REPAIR } from "../../model/damage";
+import { readService } from "../../model/declared";
 import { keepFormerSharers } from "../../model/sharers";
-import { amendedNames, amendmentFile, keepFormerLinks } from "../../protection/policies";
+import { keepFormerLinks } from "../../protection/policies";
 import { ALL_POLICIES } from "../../protection/publisher";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type Claim, parseOwner, readClaims, withClaim, writeClaims } from "../owners";
-import { amended, amendmentText, parseAmendment } from "./amendments";
-import { definitionFile } from "./service-files";
+import { endOutgoing } from "./outgoing";
 import { kindOf } from "./stop-service";
 
 /**
- * Installs uploaded amendments, and adds each new one to the definitions that this master has. Tasks that run continue.
+ * Installs uploaded amendments. Tasks that run continue.
  *
  * The upload has a line for each service and job: its name and its amendment. The arguments say which of them are jobs.
  */
@@ -38,12 +34,15 @@ export const amendServices: Command = {
       const text = lines[index]?.slice(name.length).trim() ?? "";
       if (owner !== undefined)
         await addClaim(context, name, { ...owner, kind: jobs.includes(name) ? "job" : "service" });
-      if (text !== amendmentText(context, name))
+      if (text !== (context.files.read(amendmentFile(context, name))?.trim() ?? "{}"))
         await changing(context, name, () => amendService(context, name, text, stack));
     }
     await context.launcher.reload(ALL_POLICIES);
     await serveAddresses(context);
     await serveCompletions(context, stack);
+    // Such a program has no last step, which would end the services that a failed deploy has left.
+    const hasLastStep = stack.some((name) => readAmendment(context, name)?.policy?.keepsFormer);
+    if (owner !== undefined && !hasLastStep) await endOutgoing(context, owner);
   },
 };
 
@@ -61,7 +60,7 @@ async function addClaim(context: Context, name: string, claim: Claim): Promise<v
 /** Publishes the list of fixed addresses to the other masters through Mesos. */
 async function serveAddresses(context: Context): Promise<void> {
   const { files, paths } = context;
-  const isUsed = amendedNames(context).some((name) => readFixedAddress(context, name) !== undefined);
+  const isUsed = amendedNames(context).some((name) => readAmendment(context, name)?.address !== undefined);
   if (!isUsed && !files.exists(assignmentsFile(paths))) return;
   if (context.mesos.masters().length > 1 && !(await linkAsset(context, ADDRESSES_ASSET, servedFile(paths))))
     throw new Failure(
@@ -71,7 +70,7 @@ async function serveAddresses(context: Context): Promise<void> {
 
 /** Publishes through Mesos which replicas have completed, which jobs have run, and what was removed. With one master, only monitoring reads that. */
 async function serveCompletions(context: Context, names: readonly string[]): Promise<void> {
-  const mayComplete = names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete);
+  const mayComplete = names.some((name) => readAmendment(context, name)?.mayComplete);
   if (!mayComplete && otherLaunchers(context).length === 0) return;
   if (await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))) return;
   const problem = `the Mesos master on this host cannot serve which services ${mayComplete ? "have completed" : "were removed"}`;
@@ -81,18 +80,11 @@ async function serveCompletions(context: Context, names: readonly string[]): Pro
 }
 
 async function amendService(context: Context, name: string, text: string, stack: string[]): Promise<void> {
-  const amendment = parseAmendment(name, text);
-  const { installed, damaged } = readService(context, name);
-  for (const { id } of installed) {
-    const [file, definition] = [definitionFile(context, id), readDefinition(context, id)];
-    if (isObject(definition))
-      context.files.write(file, `${JSON.stringify(amended(definition, amendment))}\n`);
-    else context.log(`${file} is damaged and stays as it is; run cdktf-mesos deploy --repair`);
-  }
-  if (installed.length > 0) await context.launcher.reload(name);
+  const amendment = parseJson<Amendment>(text);
+  if (amendment === undefined) throw new Failure(`${name}: its amendment is damaged; ${REPAIR}`);
   keepFormerLinks(context, name, amendment.policy);
   keepFormerSharers(context, name, amendment.sharers ?? {}, stack);
-  // Written last, so that a retry amends the definitions that this try missed.
+  // Written last, so that a retry repeats what this try has missed.
   context.files.write(amendmentFile(context, name), `${text}\n`);
-  if (damaged.length > 0) await context.launcher.reload(name);
+  if (readService(context, name).installed.length > 0) await context.launcher.reload(name);
 }

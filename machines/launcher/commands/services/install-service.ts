@@ -31,10 +31,9 @@ import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { leadsNow } from "../reports/is-leading";
 import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
-import { amended, amendmentText, parseAmendment } from "./amendments";
 import { offerRoutes, outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
-import { awaitedRoutesFile, pausedFile, unstartedFile } from "./service-files";
+import { awaitedRoutesFile, pausedFile, requireAmendment, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
 import { type DesiredTask, installWanted, isOutranked, startTasks, taskFinder } from "./wanted";
@@ -73,7 +72,9 @@ async function install(
   const service = readService(context, name);
   if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
     throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
-  const declared = declaredDefinition(context, upload);
+  requireAmendment(context, name);
+  const spec = versionOf(upload.spec);
+  const declared = withSecrets(derive(spec, name, hashOf(spec)), upload);
   const pin = chosenPin(context, name, declared, options);
   const image = pulledImage(pin);
   const first = image === undefined ? declared : withImage(name, declared, image, true);
@@ -112,6 +113,7 @@ async function install(
   if (options.staysStopped) {
     // Its routes could take requests away from a service that runs.
     context.files.write(unstartedFile(context, name), routes ?? "");
+    context.files.remove(awaitedRoutesFile(context, name));
     return context.launcher.reload(name);
   }
   context.files.remove(unstartedFile(context, name));
@@ -129,13 +131,6 @@ function requireSpec(name: string, { spec }: Partial<Upload>): TaskSpec & { read
   const replicas = spec?.replicas ?? 0;
   if (spec?.name === name && replicas >= 1 && replicas <= MOST_REPLICAS) return { ...spec, replicas };
   throw new Failure(`${name}: the upload is not the spec of this service; deploy again`);
-}
-
-/** The definition that all replicas share, with the declared image. */
-function declaredDefinition(context: Context, upload: Upload): TaskInfo {
-  const spec = versionOf(upload.spec);
-  const amendment = parseAmendment(spec.name, amendmentText(context, spec.name));
-  return amended(withSecrets(derive(spec, spec.name, hashOf(spec)), upload), amendment);
 }
 
 /** A replica that only follows its volume to another agent stays completed. */

@@ -3,23 +3,35 @@
  * has succeeded, or until its room is needed. `outgoing/NAME` marks it, for as long as no stack claims it again.
  */
 import type { Owner } from "../../../../lib/contracts/requests/deploys";
-import { parseJson } from "../../../runtime/model/definition";
+import type { DeclaredPort, DeclaredRoute, ServiceRoutes } from "../../../runtime/feed/route-tables";
 import type { Host } from "../../../runtime/system/ports";
+import { readHandOver } from "../../hand-over/files";
 import { readService } from "../../model/declared";
-import { installRoutes, routesFile } from "../../routes/service-routes";
+import {
+  installRoutes,
+  parseRouting,
+  readRouting,
+  routesFile,
+  routingLine,
+} from "../../routes/service-routes";
 import { changing, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
 import { awaitedRoutesFile, awaitingRoutes, outgoingFile, outgoingFolder, wantedFile } from "./service-files";
 import { stopServices } from "./stop-service";
 
-/** The part of a service's line of routes that another one may take over. */
-interface Served {
-  readonly routes?: readonly { readonly host?: string; readonly path?: string }[];
-  readonly ports?: readonly { readonly protocol: string; readonly port: number }[];
+/** The stack that has left an outgoing service. A new master knows it only from the records of the old ones. */
+export function outgoingFrom(host: Host, name: string): Owner | undefined {
+  const [claim] = readClaims(host, name);
+  if (claim === undefined) return readHandOver(host, name)?.outgoingFrom;
+  const isOutgoing = host.files.exists(outgoingFile(host, name)) && leftBy(host, name) !== undefined;
+  return isOutgoing ? { id: claim.id, stack: claim.stack } : undefined;
 }
 
 export function outgoingServices(host: Host): string[] {
-  return host.files.list(outgoingFolder(host)).filter((name) => leftBy(host, name) !== undefined);
+  const names = new Set(
+    [outgoingFolder(host), host.paths.handOver].flatMap((folder) => host.files.list(folder)),
+  );
+  return [...names].filter((name) => outgoingFrom(host, name) !== undefined);
 }
 
 /**
@@ -50,9 +62,10 @@ export function markOutgoing(host: Host, name: string): void {
 
 /** Stops and removes the outgoing services of a stack, or those of all. */
 export async function endOutgoing(context: Context, owner?: Owner): Promise<void> {
-  const isMeant = (name: string): boolean =>
-    outgoingServices(context).includes(name) &&
-    (owner === undefined || readClaims(context, name).some((claim) => isOwn(owner, claim)));
+  const isMeant = (name: string): boolean => {
+    const from = outgoingFrom(context, name);
+    return from !== undefined && (owner === undefined || isOwn(owner, from));
+  };
   const end = (name: string): Promise<void> =>
     changing(context, name, async () => (isMeant(name) ? stopServices(context, [name]) : undefined));
   for (const heir of heirsOf(context, outgoingServices(context).filter(isMeant)))
@@ -81,14 +94,14 @@ export function takeRoutes(host: Host, name: string): Promise<void> {
   return changing(host, name, async () => {
     const line = host.files.read(awaitedRoutesFile(host, name));
     if (line === undefined) return;
-    const taken = keysOf(servedBy(line));
+    const taken = keysOf(parseRouting(line));
     for (const rival of rivalsFor(host, name, line)) {
-      const { routes = [], ports, ...rest } = servedBy(host.files.read(routesFile(host, rival)));
+      const { routes = [], ports, ...rest } = readRouting(host, routesFile(host, rival)) ?? {};
       const left = {
         routes: routes.filter((one) => !taken.includes(routeKey(one))),
         ports: ports?.filter((one) => !taken.includes(portKey(one))),
       };
-      host.files.write(routesFile(host, rival), `${rival} ${JSON.stringify({ ...rest, ...left })}\n`);
+      host.files.write(routesFile(host, rival), `${routingLine(rival, { ...rest, ...left })}\n`);
     }
     await installRoutes(host, name, line);
     host.files.remove(awaitedRoutesFile(host, name));
@@ -96,21 +109,16 @@ export function takeRoutes(host: Host, name: string): Promise<void> {
 }
 
 function rivalsFor(host: Host, name: string, line: string): string[] {
-  const own = keysOf(servedBy(line));
+  const own = keysOf(parseRouting(line));
   return outgoingServices(host).filter(
     (other) =>
-      other !== name &&
-      keysOf(servedBy(host.files.read(routesFile(host, other)))).some((key) => own.includes(key)),
+      other !== name && keysOf(readRouting(host, routesFile(host, other))).some((key) => own.includes(key)),
   );
 }
 
-function servedBy(line = ""): Served {
-  return parseJson<Served>(line.slice(line.indexOf(" ") + 1)) ?? {};
-}
+const routeKey = ({ host = "*", path = "" }: DeclaredRoute): string => `${host}${path}`;
+export const portKey = ({ protocol, port }: DeclaredPort): string => `${protocol} ${port}`;
 
-const routeKey = ({ host = "*", path = "" }: { host?: string; path?: string }): string => `${host}${path}`;
-const portKey = ({ protocol, port }: { protocol: string; port: number }): string => `${protocol} ${port}`;
-
-function keysOf({ routes = [], ports = [] }: Served): string[] {
+function keysOf({ routes = [], ports = [] }: Partial<ServiceRoutes> = {}): string[] {
   return [...routes.map(routeKey), ...ports.map(portKey)];
 }

@@ -1,7 +1,9 @@
 /** The paths of the files that model/declared.ts describes. */
+import type { Amendment } from "../../../../lib/contracts/amendment-format";
 import type { View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
-import { damageText } from "../../model/damage";
+import { amendmentFile, readAmendment } from "../../model/amendment";
+import { damageText, isDamaged, REPAIR } from "../../model/damage";
 import type { Service, Wanted } from "../../model/declared";
 import { firstOvertaken } from "../../model/missed-update";
 import { Failure } from "../command";
@@ -49,4 +51,11 @@ export function requireCurrent(
     throw new Failure(
       `${old.service}: this master has missed an update of it; repeat the deploy, or the rollback with --to`,
     );
+}
+
+/** For commands that start or install tasks, which would lack their protection. */
+export function requireAmendment(host: Host, name: string): Amendment {
+  if (isDamaged(host, amendmentFile(host, name)))
+    throw new Failure(`${name}: its amendment is damaged; ${REPAIR}`);
+  return readAmendment(host, name) ?? {};
 }

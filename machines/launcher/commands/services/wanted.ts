@@ -11,9 +11,9 @@ import {
   type Service,
 } from "../../model/declared";
 import { pruneArchives } from "../../model/task-files";
-import { installRoutes } from "../../routes/service-routes";
 import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";
+import { offerRoutes } from "./outgoing";
 import { readPrevious } from "./previous";
 import { definitionFile, pausedFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
 import { stopTasks } from "./stop-task";
@@ -149,6 +149,6 @@ export async function startTasks(
 export async function releaseRoutes(context: Context, name: string): Promise<void> {
   const routes = context.files.read(unstartedFile(context, name));
   if (routes === undefined) return;
-  await installRoutes(context, name, routes || undefined);
+  await offerRoutes(context, name, routes || undefined);
   context.files.remove(unstartedFile(context, name));
 }
