@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { describeTerraform } from "../support/terraform";
 import { KeptProject } from "../simulation/kept-project";
 import { linkModules } from "../simulation/rehearsal/small-project";

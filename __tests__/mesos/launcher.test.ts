@@ -5,7 +5,7 @@ import { directoryHash } from "../../lib/machine/script-directory";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { connectingById, connectionTo } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";

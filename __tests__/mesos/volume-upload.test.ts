@@ -7,7 +7,7 @@ import { HostCluster, MesosJob, MesosTask } from "../../lib";
 import { cachedDigests } from "../../lib/mesos/workloads/volumes/uploads/digest-cache";
 import { listSource } from "../../lib/mesos/workloads/volumes/uploads/source-files";
 import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { testStack } from "../support/stacks";
 
 const home = fs.mkdtempSync(join(tmpdir(), "volume-upload-"));

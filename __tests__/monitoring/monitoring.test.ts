@@ -9,7 +9,7 @@ import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { watchedTasks } from "../../lib/monitoring/watched-tasks";
 import { reachability, reachText } from "../../cli/inspect/reach";

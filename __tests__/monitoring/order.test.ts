@@ -10,7 +10,7 @@ import {
   type MonitoringProps,
   TaskSecret,
 } from "../../lib";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, resourcesById } from "../support/template";
 

@@ -1,4 +1,4 @@
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 
 describe("sha256", () => {
   it("matches the standard digest", () => {

@@ -5,7 +5,7 @@ import { type TaskSpec, versionOf } from "../../lib/contracts/task-spec";
 import { type JobSpec, specOfJob } from "../../lib/mesos/workloads/jobs/job-spec";
 import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
 import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 
 /** The TaskInfo of a task with this spec. */
 export function infoOf(spec: TaskSpec, id = spec.name): TaskInfo {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import type { NodeRole } from "../../lib/mesos/node/node-files";
 import { AUTHORITY_KEY, NODE_SECRETS, type NodeSecret } from "../../lib/mesos/node/node-secrets";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { applyLine } from "../../client/terraform/apply-line";
 import { startRehearsal, type Rehearsal } from "../../simulation/rehearsal";

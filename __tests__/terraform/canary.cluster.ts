@@ -18,7 +18,7 @@ import { Fn, TerraformStack, TerraformVariable } from "cdktf";
 
 import { ComposeApplication, MesosTask, TaskFile, TaskSecret } from "../../lib";
 import { AUTHORITY_KEY, NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { listenInside } from "../../simulation/aws/account/machine-listener";
 import { namespaceMode } from "../../simulation/aws/account/namespace";
 import { type Rehearsal, startRehearsal } from "../../simulation/rehearsal";

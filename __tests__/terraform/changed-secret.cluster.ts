@@ -6,7 +6,7 @@ import { TerraformStack, Testing } from "cdktf";
 
 import { changedSecret } from "../../lib/mesos/node/changed-secret";
 import { clusterSecret } from "../../lib/mesos/node/node-secrets";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { saveNewSecret, SECRETS_FILE } from "../../cli/commands/change-passwords/secrets-file";
 import { describeTerraform } from "../support/terraform";

@@ -8,7 +8,7 @@ import { generatedSecret } from "../../lib/mesos/cluster/common/generated-secret
 import { changedSecret } from "../../lib/mesos/node/changed-secret";
 import { clusterSecret } from "../../lib/mesos/node/node-secrets";
 import { keyText } from "../../lib/mesos/ssh/key-text";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { saveNewSecret } from "../../cli/commands/change-passwords/secrets-file";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { holdingStarts } from "../../client/cluster/hold-starts";
+import { holdingStarts } from "../../client/cluster/service-control";
 import {
   askReplicas,
   replicaName,

@@ -4,7 +4,6 @@ import { localTime } from "../terminal/past-time";
 import { textTable } from "../terminal/text-table";
 import type { DeployedCluster } from "./deployed-cluster";
 import { mastersOf } from "./launcher";
-import type { LauncherError } from "./launcher/session";
 
 export type { JobRun, JobState };
 
@@ -24,14 +23,13 @@ const LOG = "sudo journalctl -u mesos-launcher";
 export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   let known: KnownJobs | undefined;
   for (const master of cluster.masters) {
-    const one = mastersOf(cluster).only([master]);
-    const jobs = await one
-      .any("jobs", {})
-      .catch(({ code }: LauncherError) => (code === "no-launcher" ? [] : undefined));
+    const { result, error } = await mastersOf(cluster).answerOf(master, "jobs", {});
+    const jobs = error?.code === "no-launcher" ? [] : result;
     if (jobs === undefined) continue;
     if (jobs.length === 0) return known ?? { jobs };
     known = { jobs, master };
-    if (cluster.masters.length === 1 || (await one.any("is-leading", {}).catch(() => false))) break;
+    if (cluster.masters.length === 1 || (await mastersOf(cluster).answerOf(master, "is-leading", {})).result)
+      break;
   }
   return known ?? { jobs: [], isUnknown: true };
 }

@@ -6,6 +6,7 @@ import type { DeployedCluster } from "./deployed-cluster";
 import type { PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";
 import { onEach } from "./ssh/run";
+import { ASKED_AGENTS } from "./volumes/volume-states";
 
 /** A route as routers report it. The fields have the same names in `status --json`. */
 export interface RouteState {
@@ -34,21 +35,14 @@ export interface RouterReport {
 
 const ROUTER_STATUS = "sudo /opt/cdktf-mesos/router/bin/router-status";
 
-/** On a large cluster, only this many routers are asked. */
-const ASKED_AGENTS = 20;
-
 /** Asks the routers and the masters, if any replica has routes. Machines that do not answer are left out. */
 export async function askRouters(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
 ): Promise<RouterReport[]> {
   if (!replicas.some(({ routed }) => routed)) return [];
-  const runs = await onEach(
-    cluster,
-    [...new Set([...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters])],
-    ROUTER_STATUS,
-  );
-  return runs.flatMap(({ host, status, stdout }) =>
+  const hosts = new Set([...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters]);
+  return (await onEach(cluster, [...hosts], ROUTER_STATUS)).flatMap(({ host, status, stdout }) =>
     status === 0 ? { ...(JSON.parse(stdout) as object), host } : [],
   );
 }

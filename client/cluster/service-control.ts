@@ -24,15 +24,9 @@ export async function resume(cluster: DeployedCluster, service: string, isRestar
 export async function becomesHealthy(cluster: DeployedCluster, service: string): Promise<boolean> {
   const lineOf = waitLines();
   const show = (line: string | undefined): void => void (line !== undefined && progress(line));
-  const listeners = {
-    onEvent: (event: WaitEvent) => show(lineOf(event)),
-    onLog: (line: string) => progress(line),
-  };
-  const result = await mastersOf(cluster).any(
-    "await-service",
-    { name: service, limitSec: HEALTHY_SEC },
-    listeners,
-  );
+  const listeners = { onEvent: (event: WaitEvent) => show(lineOf(event)), onLog: show };
+  const wait = { name: service, limitSec: HEALTHY_SEC };
+  const result = await mastersOf(cluster).any("await-service", wait, listeners);
   if (!("reason" in result)) return true;
   progress([...(result.report?.lines ?? []), `${service}: ${result.reason}`].join("\n"));
   process.exitCode = 1;
@@ -43,4 +37,17 @@ export async function becomesHealthy(cluster: DeployedCluster, service: string):
 export async function printDependents(cluster: DeployedCluster, service: string): Promise<void> {
   for (const other of await askAny(cluster, "dependents", { service }))
     print(`${other} restarts too, within half a minute`);
+}
+
+/** Does some short work while the masters start no task. The work is also done if a master cannot be held. */
+export async function holdingStarts(cluster: DeployedCluster, work: () => Promise<void>): Promise<void> {
+  const end = new AbortController();
+  const hold = (master: string) =>
+    new Promise((done) =>
+      mastersOf(cluster)
+        .on(master, "hold-starts", {}, { onEvent: done, signal: end.signal })
+        .then(done, done),
+    );
+  await Promise.all(cluster.masters.map(hold));
+  await work().finally(() => end.abort());
 }

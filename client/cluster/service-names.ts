@@ -7,20 +7,22 @@ export interface Named {
   readonly application?: string;
 }
 
+type Known = readonly (Named | string)[];
+
 /**
  * The full name that the user means. A full name always means itself, and a short one may be spelt as in the Compose file.
  *
  * @returns undefined if nothing has this name
  * @throws Error that lists the full names, if it could mean several
  */
-export function fullName(typed: string, known: readonly (Named | string)[]): string | undefined {
+export function fullName(typed: string, known: Known): string | undefined {
   const names = meanings(typed, known);
   if (names.length > 1)
     throw new Error(`${JSON.stringify(typed)} could mean ${names.join(" or ")}; use the full name`);
   return names[0];
 }
 
-function meanings(typed: string, known: readonly (Named | string)[]): string[] {
+function meanings(typed: string, known: Known): string[] {
   const all = known.map((one): Named => (typeof one === "string" ? { service: one } : one));
   if (all.some(({ service }) => service === typed)) return [typed];
   const end = `-${typed.toLowerCase().replace(/[_.-]+/g, "-")}`;
@@ -31,7 +33,7 @@ function meanings(typed: string, known: readonly (Named | string)[]): string[] {
 }
 
 /** The full name that a word misses by one typo, also in its short form. */
-export function mistypedName(typed: string, known: readonly (Named | string)[]): string | undefined {
+export function mistypedName(typed: string, known: Known): string | undefined {
   return serviceNames([], known).find((name) =>
     name.split("-").some((_, index, words) => isTypo(typed, words.slice(index).join("-"))),
   );
@@ -52,19 +54,10 @@ function isTypo(typed: string, name: string): boolean {
  *
  * @throws UnknownService if it does not
  */
-export function serviceName(typed: string, known: readonly (Named | string)[]): string {
+export function serviceName(typed: string, known: Known): string {
   const name = fullName(typed, known);
   if (name === undefined) throw new UnknownService(typed, known);
   return name;
-}
-
-/** Like `serviceName`, where a job will do too. */
-export function serviceOrJobName(
-  typed: string,
-  services: readonly (Named | string)[],
-  jobs: readonly string[],
-): string {
-  return fullName(typed, [...services, ...jobs]) ?? serviceName(typed, services);
 }
 
 /** The members of the application with this name. There are none if the name means a service or a job, also in its short form. */
@@ -73,18 +66,15 @@ export function membersOf<One extends Named>(typed: string, known: readonly (One
   return known.filter((one): one is One => typeof one !== "string" && one.application === typed);
 }
 
-/** Like `serviceOrJobName`, where an application stands for its services. */
-export function expandedName(
-  typed: string,
-  services: readonly (Named | string)[],
-  jobs: readonly string[] = [],
-): string[] {
+/** Like `serviceName`, where a job will do too, and an application stands for its services. */
+export function expandedName(typed: string, services: Known, jobs: readonly string[] = []): string[] {
   const members = membersOf(typed, [...services, ...jobs]);
-  return members.length > 0 ? serviceNames([], members) : [serviceOrJobName(typed, services, jobs)];
+  if (members.length > 0) return serviceNames([], members);
+  return [fullName(typed, [...services, ...jobs]) ?? serviceName(typed, services)];
 }
 
 /** The full names of these services, and of those of these applications, each once. If none is named, those of all, in alphabetical order. */
-export function serviceNames(typed: readonly string[], known: readonly (Named | string)[]): string[] {
+export function serviceNames(typed: readonly string[], known: Known): string[] {
   if (typed.length > 0) return [...new Set(typed.flatMap((name) => expandedName(name, known)))];
   return [...new Set(known.map((one) => (typeof one === "string" ? one : one.service)))].sort();
 }
@@ -93,7 +83,7 @@ export function serviceNames(typed: readonly string[], known: readonly (Named | 
 export class UnknownService extends Error {
   constructor(
     public readonly service: string,
-    known: readonly (Named | string)[],
+    known: Known,
   ) {
     super(
       `SERVICE must be a deployed service, got ${JSON.stringify(service)}; ${choicesFor(service, known)}`,
@@ -101,13 +91,13 @@ export class UnknownService extends Error {
   }
 }
 
-function choicesFor(typed: string, known: readonly (Named | string)[]): string {
+function choicesFor(typed: string, known: Known): string {
   const members = serviceNames([], membersOf(typed, known));
   if (members.length > 0) return `that is an application, so name one of its services: ${members.join(", ")}`;
   return `${typoHint(typed, known)}deployed: ${serviceNames([], known).join(", ") || "none"}`;
 }
 
-function typoHint(typed: string, known: readonly (Named | string)[]): string {
+function typoHint(typed: string, known: Known): string {
   const application = known
     .flatMap((one) => (typeof one === "string" ? [] : (one.application ?? [])))
     .find((name) => isTypo(typed, name));

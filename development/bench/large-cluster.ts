@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { sha256 } from "../../lib/private/hash";
+import { sha256 } from "../../lib/contracts/hash";
 import { type Agent, emptyCluster, type Framework, type Status } from "../../simulation/mesos/cluster-state";
 import { stateJson } from "../../simulation/mesos/http/state-json";
 import { parseResources } from "../../simulation/mesos/resources";

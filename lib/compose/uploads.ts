@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { VolumeUpload } from "../mesos/workloads/volumes/uploads/volume-upload";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
-import { sha256 } from "../private/hash";
+import { sha256 } from "../contracts/hash";
 import type { PlannedService } from "./planning/plan";
 
 /**

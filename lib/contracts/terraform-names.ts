@@ -38,3 +38,6 @@ export function exactSecret(expression: string): string {
 
 /** Begins each error about a missing or wrong secret. Terraform gives a failed condition no code, so `recover` looks for this text. */
 export const SECRET_ERROR = "The passwords of the cluster";
+
+/** The demo shop's output with its services, which is for scripts. A user's own output may have the same name. */
+export const SERVICES_OUTPUT = { name: "services", description: "Names of the services" };

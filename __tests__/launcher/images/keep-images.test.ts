@@ -11,7 +11,7 @@ import { type LargeFiles, nodeLargeFiles } from "../../../machines/launcher/syst
 import { nodeDisk } from "../../../machines/runtime/system/node-disk";
 import { nodeProcesses } from "../../../machines/runtime/system/node-processes";
 import type { Host } from "../../../machines/runtime/system/ports";
-import { sha256 } from "../../../lib/private/hash";
+import { sha256 } from "../../../lib/contracts/hash";
 import { TestHost } from "../support/test-host";
 import type { Handler } from "../../../machines/launcher/api/handler";
 import type { ParamsOf } from "../../../lib/contracts/requests";

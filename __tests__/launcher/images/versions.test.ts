@@ -1,6 +1,6 @@
 import { noteJobVersion } from "../../../machines/launcher/commands/images/versions";
 import { derive } from "../../../machines/launcher/model/derivation";
-import { sha256 } from "../../../lib/private/hash";
+import { sha256 } from "../../../lib/contracts/hash";
 import { chooseVersion, readImages } from "../../../client/cluster/image-versions";
 import { FIRST, Master, SECOND, uploaded } from "../services/master";
 import { jobRecord, specOf } from "../support/mesos-state";

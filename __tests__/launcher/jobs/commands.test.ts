@@ -5,7 +5,7 @@ import { JOB_COMMANDS } from "../../../machines/launcher/commands/jobs";
 import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
 import { refusalsFile } from "../../../machines/launcher/protection/refusals";
 import { logText } from "../../../lib/contracts/requests/logs";
-import { sha256 } from "../../../lib/private/hash";
+import { sha256 } from "../../../lib/contracts/hash";
 import {
   definitionOf,
   frameworkJson,

@@ -1,6 +1,6 @@
 import { serviceLock } from "../../../machines/runtime/model/paths";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
-import { sha256 } from "../../../lib/private/hash";
+import { sha256 } from "../../../lib/contracts/hash";
 import { agentJson, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS, withReplicas } from "./master";
 

@@ -1,7 +1,7 @@
 import { COMMANDS } from "../../../machines/launcher/commands";
 import type { Command } from "../../../machines/launcher/commands/command";
 import { readPolicy } from "../../../machines/launcher/protection/policies";
-import { sha256 } from "../../../lib/private/hash";
+import { sha256 } from "../../../lib/contracts/hash";
 import { jobSettings } from "../support/mesos-state";
 import { FIRST, Master, SECOND, uploaded, UPLOADS, withReplicas } from "./master";
 

@@ -4,7 +4,7 @@ import { JOB_COMMANDS } from "../../../machines/launcher/commands/jobs";
 import { withFiles } from "../../../machines/launcher/model/task-files";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
-import { sha256 } from "../../../lib/private/hash";
+import { sha256 } from "../../../lib/contracts/hash";
 import { jobSettings } from "../support/mesos-state";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
 

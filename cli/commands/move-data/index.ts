@@ -10,7 +10,7 @@ import { buildsAndChecks } from "../../deploy/prepare-first";
 import { hostOf } from "../../../client/cluster/nodes";
 import { askJobs } from "../../../client/cluster/jobs";
 import { askReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
-import { outputOf, type Stream } from "../../../client/cluster/ssh/stream";
+import { firstLine, outputOf } from "../../../client/cluster/ssh/stream";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";
 import { type PlanScope, StackRunner } from "../../../client/terraform/stack-runner";
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
@@ -200,19 +200,4 @@ export function runningTask(
   throw new Error(
     `${service} must have one task whose data is moved, got ${tasks.length}; deploy it with one replica first`,
   );
-}
-
-/** Reads on until the program ends, so that the connection stays open. */
-function firstLine({ output, ended }: Stream): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const read = async () => {
-      let printed = "";
-      for await (const chunk of output) {
-        printed += String(chunk);
-        if (printed.includes("\n")) resolve(printed.trim());
-      }
-      await ended;
-    };
-    read().catch(reject);
-  });
 }

@@ -140,16 +140,10 @@ function otherCause(error: Diagnostic, roles: Roles): Cause {
     };
   }
   if (summary === "") return { text: detail[0] ?? "", details: detail.slice(1) };
-  if (address === undefined)
-    return {
-      text: summary,
-      details: [...detail, ...values, ...(place === undefined ? [] : [`in ${place}`])],
-    };
-  return {
-    names: [roles.of(address)?.name ?? roles.pathOf(address)],
-    text: summary,
-    details: [...detail, ...values],
-  };
+  const details = [...detail, ...values];
+  if (address !== undefined)
+    return { names: [roles.of(address)?.name ?? roles.pathOf(address)], text: summary, details };
+  return { text: summary, details: place === undefined ? details : [...details, `in ${place}`] };
 }
 
 /** Joins equal causes, such as those of many agents. */

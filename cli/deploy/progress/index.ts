@@ -7,7 +7,7 @@ import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { applyLine } from "../../../client/terraform/apply-line";
 import { LiveBlock } from "./live-block";
 import { PlainLines } from "./plain-lines";
-import { type Outcome, timeOf, Tracker } from "./tracker";
+import { type Outcome, timeOf, Tracker, type View } from "./tracker";
 
 /** A display of the progress of one stack. */
 export interface Progress {
@@ -33,7 +33,7 @@ export function startProgress(planned: PlannedStack, { verbose }: { readonly ver
   }
   const start = performance.now();
   const now = () => (performance.now() - start) / 1000;
-  const view = canRedraw(process.stdout, process.env)
+  const view: View = canRedraw(process.stdout, process.env)
     ? new LiveBlock(process.stdout, now)
     : new PlainLines(print, now);
   const tracker = new Tracker(planned, view, now);
@@ -53,7 +53,7 @@ export function startProgress(planned: PlannedStack, { verbose }: { readonly ver
     end: (outcome) => {
       clearInterval(timer);
       tracker.end(outcome);
-      view.end(tracker.rows);
+      view.end?.(tracker.rows);
       warningsIn(others).forEach(print);
       print(outcome === "done" ? `${planned.name}: done in ${timeOf({ began: 0 }, now())}` : "");
     },

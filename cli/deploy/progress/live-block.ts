@@ -1,5 +1,4 @@
-import { type Row, timeOf } from "./tracker";
-import type { View } from "./view";
+import { type Row, timeOf, type View } from "./tracker";
 
 /** The part of a terminal's stream that the block needs. Its size is 0 if it is unknown. */
 export interface Screen {
@@ -29,10 +28,6 @@ export class LiveBlock implements View {
     private readonly screen: Screen,
     private readonly now: () => number,
   ) {}
-
-  public changed(): void {
-    // the next tick draws it
-  }
 
   public tell(message: string): void {
     this.messages += `${message}\n`;

@@ -1,6 +1,5 @@
 import { timedLine } from "../../../client/terminal/timed-line";
-import { type Row, timeOf } from "./tracker";
-import type { View } from "./view";
+import { type Row, timeOf, type View } from "./tracker";
 
 /** Longest silence, in seconds. Some CI services end a job that prints nothing for minutes. */
 const SILENCE_SEC = 30;
@@ -32,9 +31,5 @@ export class PlainLines implements View {
     const named = active.slice(0, NAMED).map(({ name, step }) => `${name} (${step})`);
     const more = active.length > NAMED ? ` and ${active.length - NAMED} more` : "";
     this.tell(`still waiting for ${named.join(", ") || "Terraform"}${more}`);
-  }
-
-  public end(): void {
-    // all changes are printed
   }
 }

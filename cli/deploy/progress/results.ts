@@ -1,3 +1,4 @@
+import { SERVICES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import {
   DESCRIBING_OUTPUTS,
@@ -163,6 +164,9 @@ export function ownOutputNames({ output = {} }: Template): string[] {
   const ofApp = hasDeclared(output) ? DESCRIBING_OUTPUTS : [];
   return Object.entries(output as Record<string, { sensitive?: boolean; description?: string }>)
     .filter(([name, { sensitive }]) => !sensitive && !INTERNAL.test(name) && !ofApp.includes(name))
-    .filter(([name, { description }]) => name !== "services" || description !== "Names of the services")
+    .filter(
+      ([name, { description }]) =>
+        name !== SERVICES_OUTPUT.name || description !== SERVICES_OUTPUT.description,
+    )
     .map(([name]) => name);
 }

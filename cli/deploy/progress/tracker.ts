@@ -19,11 +19,14 @@ export interface Row {
   ended?: number;
 }
 
-/** The receiver of what a tracker finds. */
-export interface Listener {
+/** A way to show progress. */
+export interface View {
   /** Called when a machine, service, job or image begins another step, or is done. */
-  changed(row: Row): void;
+  changed?(row: Row): void;
   tell(message: string): void;
+  /** Called a few times a second. */
+  tick(rows: readonly Row[]): void;
+  end?(rows: readonly Row[]): void;
 }
 
 /** How Terraform has ended. */
@@ -75,7 +78,7 @@ export class Tracker {
   /** @param now seconds since the start */
   constructor(
     { template, plan }: Pick<PlannedStack, "template" | "plan">,
-    private readonly listener: Listener,
+    private readonly listener: Pick<View, "changed" | "tell">,
     private readonly now: () => number,
   ) {
     this.roles = new Roles(template);
@@ -187,7 +190,7 @@ export class Tracker {
       row.step = printable(`${total - left} of ${total} done${step === undefined ? "" : `, ${step}`}`);
     else row.step = left === 0 ? result || RESULTS[role.kind] : (step ?? "waiting");
     const isNews = role === undefined ? left === 0 : row.state !== "waiting" && row.step !== before;
-    if (isNews && !isTold) this.listener.changed(row);
+    if (isNews && !isTold) this.listener.changed?.(row);
   }
 
   /** Marks all that is not done. Terraform does not report a failure before it ends. */

@@ -2,19 +2,18 @@ import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/req
 import { LauncherError, type Listeners } from "./session";
 
 /** Sends a request to the launcher of one master. @throws LauncherError */
-export type Ask = <Name extends RequestName>(
-  host: string,
-  request: Name,
-  params: ParamsOf<Name>,
-  listeners?: Listeners<Name>,
-) => Promise<ResultOf<Name>>;
+export type Ask = <Name extends RequestName>(host: string, ...call: Call<Name>) => Promise<ResultOf<Name>>;
 
 /** The answer of one master. */
 export type Answer<Result> =
   | { readonly host: string; readonly result: Result; readonly error?: undefined }
   | { readonly host: string; readonly result?: undefined; readonly error: LauncherError };
 
-type Call<Name extends RequestName> = [request: Name, params: ParamsOf<Name>, listeners?: Listeners<Name>];
+export type Call<Name extends RequestName> = [
+  request: Name,
+  params: ParamsOf<Name>,
+  listeners?: Listeners<Name>,
+];
 
 /** The launchers of a cluster. Each master keeps the definitions on its own, so a change goes to all, and a question to any. */
 export class Masters {
@@ -31,7 +30,7 @@ export class Masters {
   public async any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
     const errors: LauncherError[] = [];
     for (const host of this.hosts) {
-      const answer = await this.answerOf(host, call);
+      const answer = await this.answerOf(host, ...call);
       if (answer.error === undefined) return answer.result;
       errors.push(answer.error);
       if (!answer.error.isMissed) break;
@@ -41,7 +40,7 @@ export class Masters {
 
   /** Asks all masters at once, and returns the result or the error of each. */
   public each<Name extends RequestName>(...call: Call<Name>): Promise<Answer<ResultOf<Name>>[]> {
-    return Promise.all(this.hosts.map((host) => this.answerOf(host, call)));
+    return Promise.all(this.hosts.map((host) => this.answerOf(host, ...call)));
   }
 
   /**
@@ -62,7 +61,7 @@ export class Masters {
     const inOrder = (...first: string[]): Masters =>
       this.only([...new Set([...first, ...this.hosts.filter((host) => !missed.includes(host)), ...missed])]);
     for (const host of this.hosts) {
-      const { result, error } = await this.answerOf(host, ["is-leading", {}]);
+      const { result, error } = await this.answerOf(host, "is-leading", {});
       if (result) return inOrder(host);
       if (error?.isMissed) missed.push(host);
     }
@@ -74,9 +73,10 @@ export class Masters {
     return new Masters(hosts, this.on);
   }
 
-  private async answerOf<Name extends RequestName>(
+  /** Asks one master, and returns its result or its error. */
+  public async answerOf<Name extends RequestName>(
     host: string,
-    call: Call<Name>,
+    ...call: Call<Name>
   ): Promise<Answer<ResultOf<Name>>> {
     try {
       return { host, result: await this.on(host, ...call) };

@@ -21,12 +21,8 @@ export async function askHostKinds(
   hosts: readonly string[],
 ): Promise<HostAnswer[]> {
   return (await onEach(cluster, hosts, COMMAND)).map(({ host, status, stdout, stderr }) => {
-    if (status !== 0)
-      return {
-        host,
-        kind: "unreachable",
-        detail: stderr.split("\n").at(-1) || `${NODE_ENV_PATH} is damaged`,
-      };
+    const problem = stderr.split("\n").at(-1) || `${NODE_ENV_PATH} is damaged`;
+    if (status !== 0) return { host, kind: "unreachable", detail: problem };
     const name = /^CLUSTER_NAME="(.*)"$/m.exec(stdout)?.[1];
     if (name === undefined) return { host, kind: "blank", detail: "" };
     const kind = name === cluster.name ? "node" : "foreign";

@@ -22,34 +22,15 @@ export interface OutdatedMachine extends NamedMachine {
   readonly hasOldRoles?: boolean;
 }
 
-/** A part of a machine that a deploy leaves as it is. */
-interface Part {
-  readonly read: (machine: Values) => string;
-  readonly describe: (before: string, after: string) => string;
-}
-
-const PARTS: readonly Part[] = [
-  argument("instance_type", (before, after) => `type ${before}, now ${after}`),
-  argument("ami", (before, after) => `image ${before}, now ${after}`),
-  { read: marketOf, describe: (before, after) => `${before}, now ${after}` },
-  {
-    read: (machine) => (isCombined(machine) ? "master and agent" : "master only"),
-    describe: (before, after) => `${before}, now ${after}`,
-  },
+/** The parts of a machine that a deploy leaves as they are, each after its label in messages. */
+const PARTS: readonly (readonly [label: string, read: (machine: Values) => string])[] = [
+  ["type ", (machine) => argumentOf(machine, "instance_type")],
+  ["image ", (machine) => argumentOf(machine, "ami")],
+  ["", marketOf],
+  ["", (machine) => (isCombined(machine) ? "master and agent" : "master only")],
   // a master stays where its network interface is
-  {
-    read: (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id")),
-    describe: (before, after) => `subnet ${before}, now ${after || "a new one"}`,
-  },
-  {
-    read: (machine) => tagOf({ tags: machine.tags }, USER_DATA_TAG) ?? checksumOf(machine),
-    describe: () => "older scripts or settings for the boot",
-  },
+  ["subnet ", (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id"))],
 ];
-
-function argument(name: string, describe: Part["describe"]): Part {
-  return { read: (machine) => argumentOf(machine, name), describe };
-}
 
 function argumentOf(machine: Values, name: string): string {
   return String(machine[name] ?? "");
@@ -57,8 +38,8 @@ function argumentOf(machine: Values, name: string): string {
 
 /** Only the content counts, because the packed bytes depend on the Node that has made them. */
 function checksumOf(machine: Values): string {
-  const content = userDataContent(argumentOf(machine, "user_data_base64"));
-  return userDataChecksum(gzipSync(content).toString("base64"));
+  const packed = () => gzipSync(userDataContent(argumentOf(machine, "user_data_base64"))).toString("base64");
+  return tagOf({ tags: machine.tags }, USER_DATA_TAG) ?? userDataChecksum(packed());
 }
 
 function rootDiskOf({ root_block_device: disks }: Values): number {
@@ -83,30 +64,25 @@ export function outdatedMachines(
 ): OutdatedMachine[] {
   return changes
     .filter(({ change }) => cluster === undefined || tagOf(change.before ?? {}, CLUSTER_TAG) === cluster)
-    .flatMap((change) => outdated(change))
+    .flatMap(outdated)
     .sort(inOrder);
 }
 
 function outdated({ address, change: { before, after } }: ResourceChange): OutdatedMachine[] {
   if (!address.includes("aws_instance.") || !before || !after || tagOf(before, CLUSTER_TAG) === undefined)
     return [];
-  const differences = PARTS.flatMap(({ read, describe }) => {
+  const differences = PARTS.flatMap(([label, read]) => {
     const [old, now] = [read(before), read(after)];
-    return old === now ? [] : [describe(old, now)];
+    return old === now ? [] : `${label}${old}, now ${now || "a new one"}`;
   });
+  if (checksumOf(before) !== checksumOf(after)) differences.push("older scripts or settings for the boot");
   // a larger one may have been enlarged by hand
   const [oldGiB, newGiB] = [rootDiskOf(before), rootDiskOf(after)];
   if (oldGiB < newGiB) differences.push(`root disk ${oldGiB} GiB, now ${newGiB} GiB`);
   if (differences.length === 0) return [];
-  return [
-    {
-      address,
-      name: nameOf(before),
-      differences,
-      hasOldType: before.instance_type !== after.instance_type,
-      ...(isCombined(before) !== isCombined(after) && { hasOldRoles: true }),
-    },
-  ];
+  const hasOldType = before.instance_type !== after.instance_type;
+  const roles = isCombined(before) !== isCombined(after) && { hasOldRoles: true };
+  return [{ address, name: nameOf(before), differences, hasOldType, ...roles }];
 }
 
 /** A machine that a plan changes, and how, as in "resize NAME". */

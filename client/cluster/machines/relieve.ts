@@ -24,10 +24,7 @@ async function runForAgent(
   request: keyof AgentRequests,
 ): Promise<void> {
   const [own] = await onEach(cluster, [host], PRIVATE_ADDRESS);
-  for (const master of cluster.masters) {
-    const [answer] = await mastersOf(cluster)
-      .only([master])
-      .each(request, { address: own?.stdout.trim() || host });
-    if (answer?.error === undefined) return;
-  }
+  const address = own?.stdout.trim() || host;
+  for (const master of cluster.masters)
+    if ((await mastersOf(cluster).answerOf(master, request, { address })).error === undefined) return;
 }

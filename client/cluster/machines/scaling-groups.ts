@@ -24,10 +24,10 @@ export function outdatedGroups(plan: Plan, template?: Template): OutdatedGroup[]
   const searches = machineSearches(plan.prior_state?.values?.root_module ?? {});
   return searches
     .filter(({ filters }) => filters === 1)
-    .map(({ address, name, region, ids }) => {
+    .map(({ address, name, region, machines: ids }) => {
       const current = searches
         .filter((one) => one.name === name && one.region === region && one.filters > 1)
-        .flatMap((one) => one.ids);
+        .flatMap((one) => one.machines);
       const provider = template && providerSettings(template, address);
       return { name, region, provider, machines: ids.filter((id) => !current.includes(id)) };
     })
@@ -46,12 +46,9 @@ export function refreshAdvice({ name, machines, ...place }: OutdatedGroup): stri
 }
 
 /** A data source for the machines of a group. */
-interface MachineSearch {
+interface MachineSearch extends OutdatedGroup {
   readonly address: string;
-  readonly name: string;
-  readonly region: string;
   readonly filters: number;
-  readonly ids: readonly string[];
 }
 
 function machineSearches({ resources = [], child_modules = [] }: StateModule): MachineSearch[] {
@@ -60,13 +57,10 @@ function machineSearches({ resources = [], child_modules = [] }: StateModule): M
     .flatMap(({ address, values }) => {
       const filters = values.filter as readonly Values[];
       const [name] = (filters.find((one) => one.name === GROUP_FILTER)?.values ?? []) as readonly string[];
+      if (name === undefined) return [];
       // the id of such a data source is its region
-      const found = {
-        region: String(values.id),
-        filters: filters.length,
-        ids: values.ids as readonly string[],
-      };
-      return name === undefined ? [] : [{ address, name, ...found }];
+      const region = String(values.id);
+      return { address, name, region, filters: filters.length, machines: values.ids as readonly string[] };
     });
   return [...own, ...child_modules.flatMap(machineSearches)];
 }

@@ -29,28 +29,17 @@ export function serviceThrough(
   service: string,
   port: number,
 ): AskService {
-  return (request) =>
-    answersIn(
-      runScript(cluster, agent, { file: ASK_REPLICAS, args: askArgs(serviceHost(service), port, request) }),
-      service,
-    );
+  return (request) => {
+    const args = askArgs(serviceHost(service), port, request);
+    return answersIn(runScript(cluster, agent, { file: ASK_REPLICAS, args }), service);
+  };
 }
 
 /** Arguments of the script `ask-replicas`. */
-export function askArgs(
-  host: string,
-  port: number,
-  { path: target, body, method, toAll }: ServiceRequest,
-): string[] {
+export function askArgs(host: string, port: number, request: ServiceRequest): string[] {
+  const { path: target, body, method = body === undefined ? "GET" : "POST", toAll } = request;
   const json = body === undefined ? [] : [JSON.stringify(body)];
-  return [
-    toAll === true ? "all" : "one",
-    host,
-    `${port}`,
-    method ?? (json.length > 0 ? "POST" : "GET"),
-    target,
-    ...json,
-  ];
+  return [toAll ? "all" : "one", host, `${port}`, method, target, ...json];
 }
 
 /**

@@ -29,6 +29,10 @@ export function hasDeclared(outputs: StackOutputs): boolean {
   return DECLARED.every((name) => name in outputs);
 }
 
+export function hasCluster(outputs: StackOutputs): boolean {
+  return hasDeclared(outputs) || ownOutputs(outputs).length > 0;
+}
+
 /**
  * Chooses a cluster among the outputs of a stack: the named one, or else the one that the program describes itself, or the only one.
  *

@@ -23,21 +23,12 @@ export function withHomeOutputs(
   try {
     const [now, all] = readHome(resolve(project, home.project), home);
     const { masters, agents, node_addresses, urls, internal_urls } = now;
+    const machines = { masters, agents, node_addresses, urls, internal_urls };
+    const format = now.format === FORMAT ? cluster.format : now.format;
     const volumes = Object.entries(all).filter(([name]) => name === `${VOLUMES_OUTPUT}${now.name}`);
     return [
       // machines are renewed in the other project, which reports the outdated ones
-      {
-        ...(home.own_ssh ? cluster : now),
-        home,
-        path: cluster.path,
-        masters,
-        agents,
-        node_addresses,
-        urls,
-        internal_urls,
-        outdated: [],
-        format: now.format === FORMAT ? cluster.format : now.format,
-      },
+      { ...(home.own_ssh ? cluster : now), ...machines, home, path: cluster.path, outdated: [], format },
       { ...outputs, ...Object.fromEntries(volumes) },
     ];
   } catch (error) {

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { homedir } from "node:os";
 import { resolve } from "node:path";
+import { expandHome } from "../../ssh-keys/read-key";
 import { readStackOrNothing } from "../../stacks/stack-files";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
@@ -19,14 +19,14 @@ export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   const paths = [
     // the machines of a rehearsal accept only this key, whichever key the program names
     process.env[SIMULATED_VARIABLE] && process.env.TF_VAR_private_key_file,
-    comments?.mesos_copies && ownKey && resolve(ownKey.replace(/^~(?=\/)/, homedir())),
+    comments?.mesos_copies && ownKey && resolve(expandHome(ownKey)),
     name && process.env[`TF_VAR_${name}`],
     // the state may be a colleague's, whose path means another key here
     comments?.mesos_copies && declared,
     cluster.key_file,
     name === undefined ? declared : variable[name]?.default,
   ];
-  const absolute = (path: string) => resolve(folder, path.replace(/^~(?=\/)/, homedir()));
+  const absolute = (path: string) => resolve(folder, expandHome(path));
   const files = paths.flatMap((path) => (typeof path === "string" && path !== "" ? absolute(path) : []));
   return files.find(existsSync) ?? files.find((file) => existsSync(`${file}.pub`)) ?? cluster.key_file;
 }

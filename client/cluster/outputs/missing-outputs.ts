@@ -4,7 +4,7 @@ import { BACKEND_RECORD, dataFolder, selectedWorkspace } from "../../stacks/data
 import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { NotDeployed } from "../not-deployed";
-import { hasDeclared, ownOutputs } from "./cluster-outputs";
+import { hasCluster } from "./cluster-outputs";
 
 /** How `terraform output` ended in the folder of a stack without the required outputs. */
 export interface FailedRead {
@@ -19,13 +19,7 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   const { status, printed } = read;
   const folder = stackFolder(project, stack);
   const configuration = hasStack(folder) ? readStack(folder) : undefined;
-  const { output = {} } = configuration ?? {};
-  if (
-    status === 0 &&
-    configuration !== undefined &&
-    !hasDeclared(output) &&
-    ownOutputs(output).length === 0
-  ) {
+  if (status === 0 && configuration !== undefined && !hasCluster(configuration.output ?? {})) {
     return new Error(
       `the stack ${stack} must have a cluster, got none; set --stack to the stack with the cluster, ` +
         "or if you have added one or updated the library, deploy the stack",

@@ -10,7 +10,7 @@ import { progress } from "../../terminal/print";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { provideTerraform, terraformToStart } from "../../terraform/provide-terraform";
 import { jsonIn } from "../../terraform/run-terraform";
-import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
+import { hasCluster, type StackOutputs } from "./cluster-outputs";
 import { missingOutputs } from "./missing-outputs";
 
 const OUTPUT = ["output", "-no-color", "-json"];
@@ -41,10 +41,6 @@ export function readOutputs(project: string, stack: string): StackOutputs {
   if (hasCluster(outputs)) return outputs;
 
   throw missingOutputs(project, stack, { status, printed: error?.message ?? stderr });
-}
-
-function hasCluster(outputs: StackOutputs): boolean {
-  return hasDeclared(outputs) || ownOutputs(outputs).length > 0;
 }
 
 /** The outputs in the state file that the stack declares; none if Terraform might read another state. */

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
+import { hasCluster, type StackOutputs } from "./cluster-outputs";
 
 /** The outputs in the state files at cdktf's default place, by stack, if they have a cluster. Reading them needs no synth. */
 export function outputsInStateFiles(project: string): Map<string, StackOutputs> {
@@ -11,7 +11,7 @@ export function outputsInStateFiles(project: string): Map<string, StackOutputs> 
       const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
       if (stack === undefined) return [];
       const outputs = outputsIn(path.join(project, file));
-      return hasDeclared(outputs) || ownOutputs(outputs).length > 0 ? [[stack, outputs] as const] : [];
+      return hasCluster(outputs) ? [[stack, outputs] as const] : [];
     }),
   );
 }

@@ -2,7 +2,8 @@ import { type ChildProcessWithoutNullStreams, spawnSync } from "node:child_proce
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
-import type { Writable } from "node:stream";
+import { createInterface } from "node:readline";
+import { Readable, type Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -150,4 +151,14 @@ export async function feed(data: AsyncIterable<Buffer>, to: Stream): Promise<str
   to.input.end();
   await to.ended;
   return printed;
+}
+
+/** Goes on reading after the first line, because a program's end shows only once its output is read. */
+export function firstLine({ output, ended }: Stream): Promise<string> {
+  return new Promise((resolve, reject) => {
+    createInterface({ input: Readable.from(output) })
+      .on("line", resolve)
+      .on("error", reject)
+      .on("close", () => ended.then(() => resolve(""), reject));
+  });
 }

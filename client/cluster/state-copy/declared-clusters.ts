@@ -15,7 +15,7 @@ interface StateCopyComment {
   /** Instance ids of the masters that may be contacted. */
   readonly masters: readonly string[];
   /** Whether the program sets `clusterSecret`. */
-  readonly hasOwnSecret: boolean;
+  readonly hasOwnSecret?: boolean;
 }
 
 /** The options of a command that decide how it logs in. */
@@ -24,14 +24,10 @@ export interface LoginOptions extends VariableOptions {
 }
 
 /** A cluster whose masters keep copies. */
-export interface DeclaredCluster {
+export interface DeclaredCluster extends Pick<StateCopyComment, "stacks" | "hasOwnSecret"> {
   readonly name: string;
   /** The stack that creates it. */
   readonly home: string;
-  /** That one, and those that use it. */
-  readonly stacks: readonly string[];
-  /** Whether the program sets `clusterSecret`. */
-  readonly hasOwnSecret?: boolean;
   /** Its masters; undefined as long as only an apply can find out their addresses. */
   login(): DeployedCluster | undefined;
   /** The values of its stack's variables. */

@@ -1,8 +1,8 @@
 /** How this command names itself in locks and marks. */
-import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import { program } from "commander";
+import { sha256 } from "../../../lib/contracts/hash";
 import { userName } from "../../terminal/user-name";
 import { BRIEF } from "./keep-state";
 
@@ -11,8 +11,7 @@ function place(): string {
   const [namespace, boot] = ["/proc/self/ns/pid", "/proc/sys/kernel/random/boot_id"];
   const isLinux = [namespace, boot].every((file) => fs.existsSync(file));
   const kernel = isLinux ? [fs.readlinkSync(namespace), fs.readFileSync(boot, "utf8")] : [];
-  const facts = JSON.stringify([os.hostname(), process.cwd(), kernel]);
-  return createHash("sha256").update(facts).digest("hex").slice(0, 16);
+  return sha256(JSON.stringify([os.hostname(), process.cwd(), kernel])).slice(0, 16);
 }
 
 /** @param isBrief whether it locks only for an upload */

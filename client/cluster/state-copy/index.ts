@@ -169,7 +169,7 @@ export class StateCopies {
   /** It comes before the fetch, because with the state even plain cdktf could remove the other project's services. */
   private checkFirstFetch(stacks: readonly StackCopy[]): void {
     if (isForced() || !stacks.every(({ local }) => this.lacksState(local.stack))) return;
-    const states = stacks.map((stack) => stack.peek() ?? "{}");
+    const states = stacks.map((stack) => stack.newest.copy?.text ?? "{}");
     const program = stackNames(this.project).map((name) =>
       readStackOrNothing(stackFolder(this.project, name)),
     );

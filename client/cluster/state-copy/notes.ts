@@ -70,3 +70,9 @@ export function writePrivately(link: string, text: string): void {
     fs.rmSync(draft, { force: true });
   }
 }
+
+/** Writes a file in the project's folder of secrets, which Git ignores. */
+export function writeSecretFile(file: string, text: string): void {
+  writePrivately(path.join(path.dirname(file), ".gitignore"), "*\n");
+  writePrivately(file, text);
+}

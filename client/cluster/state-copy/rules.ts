@@ -1,5 +1,5 @@
-/** Decides between the state in a folder and the masters' copy of it. `keep-state` in the library has the formats. */
-import { createHash } from "node:crypto";
+/** Decides between the state in a folder and the masters' copy of it. The script `keep-state` has the formats. */
+import { sha256 } from "../../../lib/contracts/hash";
 
 /** One version of a state. */
 export interface Version {
@@ -71,7 +71,7 @@ export function versionOf(text: string): Local["state"] {
       type === "null_resource" && !JOB_VERSION.test(name) ? instances : [],
     );
     const isStub = steps?.every(({ status }) => status === "tainted") ?? false;
-    return { lineage, serial, digest: createHash("sha256").update(content).digest("hex"), isStub };
+    return { lineage, serial, digest: sha256(content), isStub };
   } catch {
     return undefined;
   }

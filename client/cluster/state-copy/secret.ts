@@ -1,12 +1,12 @@
 /** Fetches the cluster's secret into the file in which `generated-secret.ts` of the library looks for it. */
-import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { SECRETS_FOLDER } from "../../../lib/contracts/file-paths";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
+import { sha256 } from "../../../lib/contracts/hash";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
-import { writePrivately } from "./notes";
+import { writeSecretFile } from "./notes";
 import type { Master } from "./master";
 
 const SECRET_LINE = /^([0-9a-f]{8}) (\S+)$/;
@@ -55,13 +55,7 @@ export function forgetPasswordHash(project: string, cluster: string): void {
 }
 
 function save(file: string, text: string): void {
-  if (textOrEmpty(file) === text) return;
-  writePrivately(path.join(path.dirname(file), ".gitignore"), "*\n");
-  writePrivately(file, text);
-}
-
-function sha256(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
+  if (textOrEmpty(file) !== text) writeSecretFile(file, text);
 }
 
 function secretsFolder(project: string): string {

@@ -35,11 +35,8 @@ export class StackCopy {
 
   /** Why this folder must not change the stack, and the fix. */
   public get obstacle(): string | undefined {
-    const [{ revision, copy, damaged, marks }, local, { stack, file }] = [
-      this.newest,
-      this.local.read(),
-      this.local,
-    ];
+    const { revision, copy, damaged, marks } = this.newest;
+    const [local, { stack, file }] = [this.local.read(), this.local];
     const isOverridden = this.forced?.revision === revision;
     const ifLost = (override: string) =>
       copy === undefined && local.state?.isStub !== false
@@ -67,11 +64,6 @@ export class StackCopy {
       `When that has ended, run npx ${COMMAND} status in its folder, or deploy if it was interrupted.`,
       ifLost("go on without its last changes"),
     ].join("\n");
-  }
-
-  /** The text of the newest copy, if there is one. It writes nothing. */
-  public peek(): string | undefined {
-    return this.newest.copy?.text;
   }
 
   /** @returns whether the copy was newer, and has replaced the local state */
@@ -147,7 +139,8 @@ export class StackCopy {
     return [this.local.key, master.kept(this.local.key).mark?.token ?? "none"];
   }
 
-  private get newest(): Newest {
+  /** The sum of what the masters keep. */
+  public get newest(): Newest {
     return newest(this.masters().map((one) => one.kept(this.local.key)));
   }
 

@@ -63,15 +63,8 @@ export class Builder {
   ): Promise<void> {
     const { args, env } = this.argumentsIn(files);
     const tags = ["--tag", image, "--tag", image.replace(/[^:]*$/, "built")];
-    const options = [
-      "--platform",
-      "linux/amd64",
-      ...tags,
-      "--file",
-      `${files}/Dockerfile`,
-      ...args,
-      ...(BUILD_OPTIONS[this.kind] ?? []),
-    ];
+    const options = ["--platform", "linux/amd64", ...tags, "--file", `${files}/Dockerfile`, ...args];
+    options.push(...(BUILD_OPTIONS[this.kind] ?? []));
     routine(`${path.basename(image)}: building with ${this.kind}`, `building with ${this.kind}`);
     if (!(await this.run(["build", ...options, `${files}/context`], { ...variables, ...env })))
       throw new Error(`${path.basename(image)}: the build has failed, see above`);
@@ -93,11 +86,8 @@ export class Builder {
       buildah: ["push", "--quiet", image, "docker-archive:/dev/stdout"],
       podman: ["save", "--quiet", "--format", "docker-archive", image],
     }[this.kind] ?? ["save", image];
-    const script = 'set -o pipefail; "$@" | { tar -xf - -C "$0" && cat >/dev/null; }';
     if (
-      !(await succeeds(
-        spawn("bash", ["-c", script, folder, this.program, ...args], { stdio: ["ignore", 2, 2] }),
-      ))
+      !(await runPipeline('"$@" | { tar -xf - -C "$0" && cat >/dev/null; }', folder, this.program, ...args))
     )
       throw new Error(`${path.basename(image)}: ${this.kind} could not save the image, see above`);
   }
@@ -142,6 +132,11 @@ export class Builder {
   }
 }
 
-export async function succeeds(child: ChildProcess): Promise<boolean> {
+/** Runs a pipeline of bash, and returns whether all of it has succeeded. @param args `$0` and the others */
+export function runPipeline(script: string, ...args: string[]): Promise<boolean> {
+  return succeeds(spawn("bash", ["-c", `set -o pipefail; ${script}`, ...args], { stdio: ["ignore", 2, 2] }));
+}
+
+async function succeeds(child: ChildProcess): Promise<boolean> {
   return (await once(child, "close"))[0] === 0;
 }

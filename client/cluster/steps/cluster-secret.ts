@@ -1,17 +1,11 @@
 /** Writes the secret of a cluster into the project, if it needs one there. */
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
-import * as path from "node:path";
+import { sha256 } from "../../../lib/contracts/hash";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { textOf } from "../../ssh-keys/read-key";
 import { print, progress } from "../../terminal/print";
-import { writePrivately } from "../state-copy/notes";
-
-/** Writes a file in the project's folder of secrets, which Git ignores. */
-export function writeSecretFile(file: string, text: string): void {
-  writePrivately(file, text);
-  fs.writeFileSync(path.join(path.dirname(file), ".gitignore"), "*\n", { mode: 0o600 });
-}
+import { writeSecretFile } from "../state-copy/notes";
 
 /** A file that this user cannot read still has the only copy of a secret. */
 function isMissing(file: string): boolean {
@@ -22,7 +16,7 @@ function isMissing(file: string): boolean {
 export function generateSecret({ file, isNeeded, recordId }: StepInputs["generate-secret"]): void {
   if (!isNeeded || !isMissing(file)) return;
   const random = randomBytes(28).toString("hex");
-  const sum = createHash("sha256").update(`${recordId}${random}`).digest("hex");
+  const sum = sha256(`${recordId}${random}`);
   writeSecretFile(file, `${random}${sum.slice(0, 8)}\n`);
 }
 

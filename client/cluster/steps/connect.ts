@@ -4,25 +4,21 @@ import { checkKeys } from "./host-keys";
 import { declaredOf, machinesOf } from "./machines";
 import { requireCurrentState } from "./mark-copy";
 
-export interface ConnectOptions {
-  /** Whether to wait for machines that boot, and to record all their host keys, unless a step has just done so. */
-  readonly checksHostKeys?: boolean;
-}
-
 /**
  * The machines of a step that is about to change them. They share their logins with the other steps of this run.
  *
+ * @param options `checksHostKeys` waits for machines that boot, and records all their host keys, unless a step has just done so
  * @throws Error with the fix, if a key cannot be used, or this apply must not change the cluster
  */
-export async function connect(access: StepAccess, options: ConnectOptions = {}): Promise<Machine[]> {
+export async function connect(access: StepAccess, { checksHostKeys = false } = {}): Promise<Machine[]> {
   const all = machinesOf(access, { shares: true });
   await all.loadKeys();
-  if (options.checksHostKeys) await checkKeys(all);
+  if (checksHostKeys) await checkKeys(all);
   await requireCurrentState(declaredOf(access));
   return all.machines;
 }
 
 /** The same for an access with a single machine. */
-export async function connectOne(access: StepAccess, options?: ConnectOptions): Promise<Machine> {
-  return (await connect(access, options))[0] as Machine;
+export async function connectOne(...args: Parameters<typeof connect>): Promise<Machine> {
+  return (await connect(...args))[0] as Machine;
 }

@@ -1,5 +1,4 @@
 /** Brings an image from a folder to its store, and builds it only if that lacks it. */
-import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { FORMAT_OPTION } from "../../../lib/contracts/format";
@@ -9,7 +8,7 @@ import { isOnPath } from "../../terminal/find-program";
 import { progress } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Machine, outputOf } from "../ssh/machine";
-import { Builder, succeeds } from "./builder";
+import { Builder, runPipeline } from "./builder";
 import { type Connection, withLaunchers } from "./deploy/connection";
 import type { Launchers } from "./deploy/launchers";
 import { Ecr } from "./ecr";
@@ -56,7 +55,7 @@ async function upload(
   const read = (file: string) => fs.readFileSync(path.join(folder, file), "utf8");
   const [{ Config, Layers }] = JSON.parse(read("manifest.json")) as [{ Config: string; Layers: string[] }];
   const [configuration, name] = [read(Config), path.basename(image)];
-  const missing = await launchers.at(master.record, "missing-layers", { configuration });
+  const missing = await launchers.among([master.record], "missing-layers", { configuration });
   for (const { number, digest } of missing) {
     const file = await inGzip(path.join(folder, Layers[number - 1] ?? ""), path.join(folder, "packed"));
     const step = `uploading layer ${number}, ${Math.ceil(fs.statSync(file).size / 1000)} kB`;
@@ -67,7 +66,7 @@ async function upload(
     const send = () => master.run(command, { input: () => fs.createReadStream(file) });
     outputOf(await whileRebooting("a master", send), `${name}: the upload`);
   }
-  await launchers.at(master.record, "add-image", { image, configuration });
+  await launchers.among([master.record], "add-image", { image, configuration });
   routine(`${name}: ${missing.length} of ${Layers.length} layers were new`);
 }
 
@@ -82,9 +81,8 @@ async function inGzip(layer: string, target: string): Promise<string> {
     throw new Error(
       "the base image has layers in zstd, which this computer cannot unpack; install zstd (on macOS: brew install zstd), and deploy again",
     );
-  const script = `set -o pipefail; ${isZstd ? "zstd --decompress --stdout" : "cat"} "$0" | gzip -1n >"$1"`;
-  if (await succeeds(spawn("bash", ["-c", script, layer, target], { stdio: ["ignore", 2, 2] })))
-    return target;
+  const script = `${isZstd ? "zstd --decompress --stdout" : "cat"} "$0" | gzip -1n >"$1"`;
+  if (await runPipeline(script, layer, target)) return target;
   throw new Error("a layer could not be packed, see above");
 }
 
@@ -99,14 +97,8 @@ async function pushToEcr(launchers: Launchers, build: ImageBuild, repository: Ec
   const builder = Builder.choose();
   // Attestations would be images without a tag, which stay when their image is deleted.
   const variables = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
-  await inBuildTurn(build, () =>
-    builder.build(
-      image,
-      build.files,
-      () => ecr.push(builder, image, scratchFolder(ownSeat()?.folder)),
-      variables,
-    ),
-  );
+  const push = () => ecr.push(builder, image, scratchFolder(ownSeat()?.folder));
+  await inBuildTurn(build, () => builder.build(image, build.files, push, variables));
   routine(`${name}: pushed to Amazon ECR`);
   // A lifecycle policy of ECR could only count pushes, so a few failed deploys would expire the version that runs.
   try {

@@ -68,13 +68,8 @@ export class Ecr {
   }
 
   private ask(...args: string[]): unknown {
-    return this.run(
-      ...args,
-      "--registry-id",
-      this.repository.account,
-      "--repository-name",
-      this.repository.name,
-    );
+    const { account, name } = this.repository;
+    return this.run(...args, "--registry-id", account, "--repository-name", name);
   }
 
   private run(...args: string[]): unknown {

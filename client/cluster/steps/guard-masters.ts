@@ -3,8 +3,8 @@ import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { Passwords, StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { type Answer, isForced, REFUSED, renamedWarning } from "../state-copy/keep-state";
+import { writeSecretFile } from "../state-copy/notes";
 import { askMaster, isGuarded, refusal } from "./ask-master";
-import { writeSecretFile } from "./cluster-secret";
 import { checkKeys } from "./host-keys";
 import { machinesOf } from "./machines";
 import { noteRefusal } from "./mark-copy";
@@ -52,22 +52,14 @@ export async function comparePasswords(input: StepInputs["compare-passwords"]): 
 }
 
 /** Gives the masters the cluster's secret. The command cdktf-mesos passes it on to one that is down now. */
-export async function keepSecret({
-  access,
-  cluster,
-  passwords,
-  secret,
-}: StepInputs["keep-secret"]): Promise<void> {
+export async function keepSecret(input: StepInputs["keep-secret"]): Promise<void> {
+  const { access, cluster, passwords, secret: data } = input;
   if (access.machines.length === 0) return;
   const { machines, scratch, loadKeys } = machinesOf(access, { shares: true });
   await loadKeys();
   const answers: (Answer["kind"] | undefined)[] = [];
   for (const master of machines) {
-    const { answer, failure } = await askMaster(master, scratch, {
-      cluster,
-      args: ["keep_secret"],
-      data: secret,
-    });
+    const { answer, failure } = await askMaster(master, scratch, { cluster, args: ["keep_secret"], data });
     if (failure) progress(failure.message);
     answers.push(answer?.kind);
   }

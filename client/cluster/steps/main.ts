@@ -7,7 +7,9 @@ import { checkHostKeys } from "./check-host-keys";
 import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
-import { DEPLOY_STEPS } from "./deploy";
+import { needsLaunchers, runWithLaunchers, type WITH_LAUNCHERS } from "./deploy";
+import { releaseVolume } from "./deploy/release-volume";
+import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
 import { leaveMajority, returnToMajority } from "./keep-majority";
 import { markCopy } from "./mark-copy";
@@ -18,8 +20,15 @@ import { deployImage } from "./deploy-image";
 import { tryBuilds } from "./try-builds";
 
 /** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
-const STEPS: { readonly [Name in StepName]: (input: StepInputs[Name]) => Promise<void> | void } = {
-  ...DEPLOY_STEPS,
+const STEPS: {
+  readonly [Name in Exclude<StepName, keyof typeof WITH_LAUNCHERS>]: (
+    input: StepInputs[Name],
+  ) => Promise<void> | void;
+} = {
+  "drain-agent": drainAgent,
+  "release-volume": releaseVolume,
+  "remove-launcher": removeLauncher,
+  "remove-task": removeTask,
   "check-private-key": checkPrivateKey,
   "generate-secret": generateSecret,
   "report-secret": reportSecret,
@@ -46,7 +55,8 @@ async function main(): Promise<void> {
   // The input may have secrets, which no other program needs.
   for (const name of Object.keys(process.env))
     if (name.startsWith(STEP_VARIABLE)) Reflect.deleteProperty(process.env, name);
-  await STEPS[step.name](step.input as never);
+  const [name, input] = [step.name, step.input as never];
+  await (needsLaunchers(name) ? runWithLaunchers(name, input) : STEPS[name](input));
 }
 
 // A signal ends the step after its cleanup, unless the step listens for it too.

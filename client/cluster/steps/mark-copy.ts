@@ -16,6 +16,7 @@ import { textOf } from "../../ssh-keys/read-key";
 import { userName } from "../../terminal/user-name";
 import { BRIEF, isForced, REFUSED } from "../state-copy/keep-state";
 import { StateNotes } from "../state-copy/notes";
+import { NO_LINEAGE } from "../state-copy/rules";
 import { askMaster, isGuarded, refusal } from "./ask-master";
 import { machinesOf } from "./machines";
 
@@ -70,15 +71,9 @@ export async function markCopy(input: StepInputs["mark-copy"]): Promise<void> {
       // An upload changes the notes too.
       const [lineage, serial] = startOf(notes);
       const { synced, tokens } = notes.notes(lineage);
-      const args = ["begin_plain", key, lineage, serial, synced?.revision ?? 0, token, who, isForced()].map(
-        String,
-      );
-      const { status, answer } = await askMaster(master, scratch, {
-        cluster,
-        args,
-        data: tokens.join(" "),
-        isQuiet: true,
-      });
+      const args = ["begin_plain", key, lineage, serial, synced?.revision ?? 0, token, who, isForced()];
+      const question = { cluster, args: args.map(String), data: tokens.join(" "), isQuiet: true };
+      const { status, answer } = await askMaster(master, scratch, question);
       isMarked ||= answer?.kind === "marked";
       if (status !== REFUSED || answer === undefined) break;
       if (answer.kind !== "locked" || !answer.token.endsWith(BRIEF) || Date.now() >= until) {
@@ -120,5 +115,5 @@ function startOf(notes: StateNotes): [lineage: string, serial: number] {
   const field = (name: string) => new RegExp(`"${name}": *"?([0-9A-Za-z-]+)`).exec(head)?.[1];
   const lineage = field("lineage");
   // A refused apply raises the serial too.
-  return [lineage ?? "-", notes.notes(lineage).refusedAt ?? Number(field("serial") ?? 0)];
+  return [lineage ?? NO_LINEAGE, notes.notes(lineage).refusedAt ?? Number(field("serial") ?? 0)];
 }

@@ -1,8 +1,8 @@
 /** Let's Encrypt issues 5 certificates a week for a name. So those of a master that goes are saved on this computer. They contain no key. */
-import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
 import { outputOf, wasReplaced } from "../ssh/machine";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
@@ -10,12 +10,8 @@ import { writePrivately } from "../state-copy/notes";
 import { connectOne } from "./connect";
 
 /** A machine that does not answer stops nothing: on AWS it is lost, and a host of your own fails when its node is removed. */
-export async function removeRouter({
-  access,
-  cluster,
-  root,
-  isOnAws,
-}: StepInputs["remove-router"]): Promise<void> {
+export async function removeRouter(input: StepInputs["remove-router"]): Promise<void> {
+  const { access, cluster, root, isOnAws } = input;
   const machine = await connectOne(access);
   if (machine.isGone) return;
   const script = `${root}/bin/remove-router`;
@@ -34,7 +30,7 @@ export async function restoreCertificates({
   cluster,
   root,
 }: StepInputs["restore-certificates"]): Promise<void> {
-  const input = saved(cluster);
+  const input = textOrEmpty(fileOf(cluster));
   if (input === "") return;
   const machine = await connectOne(access);
   const outcome = await machine.run(`sudo ${root}/bin/node ${root}/lib/certificates.js restore`, {
@@ -48,13 +44,9 @@ function fileOf(cluster: string): string {
   return path.join(os.homedir(), ".cdktf-mesos/certificates", cluster);
 }
 
-function saved(cluster: string): string {
-  return fs.existsSync(fileOf(cluster)) ? fs.readFileSync(fileOf(cluster), "utf8") : "";
-}
-
 /** Keeps the newest line for each name and key. A line has five words: those two come first, and its time is the fourth. */
 function save(cluster: string, added: string): void {
-  const lines = `${saved(cluster)}\n${added}`
+  const lines = `${textOrEmpty(fileOf(cluster))}\n${added}`
     .split("\n")
     .map((line) => line.trim().split(/\s+/))
     .filter((words) => words.length === 5)

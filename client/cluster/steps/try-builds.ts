@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../../../lib/contracts/hash";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { Builder } from "./builder";
@@ -11,7 +11,7 @@ import { mayBeDestroy, oncePerRun } from "./terraform-run";
  * that it creates, so a renamed service would stop before its build has failed. A destroy builds nothing.
  */
 export async function tryBuilds({ service, ...input }: StepInputs["try-builds"]): Promise<void> {
-  const hash = createHash("sha256").update(JSON.stringify(input)).digest("hex").slice(0, 16);
+  const hash = sha256(JSON.stringify(input)).slice(0, 16);
   const passes = async () => {
     try {
       if (input.builds.length > 0 && !mayBeDestroy()) await buildNewImages(input);
@@ -27,15 +27,12 @@ export async function tryBuilds({ service, ...input }: StepInputs["try-builds"])
     );
 }
 
-async function buildNewImages({
-  builds,
-  ...masters
-}: Omit<StepInputs["try-builds"], "service">): Promise<void> {
+async function buildNewImages(input: Omit<StepInputs["try-builds"], "service">): Promise<void> {
   let known: string[] = [];
-  await withLaunchers(masters, async ({ launchers }) => {
+  await withLaunchers(input, async ({ launchers }) => {
     known = (await launchers.each({ waits: false }, "known-images", {})).flatMap(({ result = [] }) => result);
   });
-  for (const build of builds) {
+  for (const build of input.builds) {
     if (known.some((image) => image.endsWith(`/${build.name}:${build.tag}`))) continue;
     const builder = Builder.choose();
     await inBuildTurn(build, () => builder.try(build));

@@ -7,26 +7,12 @@ import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import type { UploadCheck } from "../../../lib/contracts/upload-format";
 import { type Outcome, outputOf } from "../ssh/machine";
 import { connectOne } from "./connect";
+import type { Uploads } from "./deploy/update";
 import { whileRebooting } from "./reboots";
 
-type Verb = StepInputs["upload-files"]["verb"] | "ensure" | "undo";
+type Upload = MountedUploads & { readonly verb: StepInputs["upload-files"]["verb"] | keyof Uploads };
 
-/** Uploads the files again, unless the agent has this version. */
-export function ensureUploads(uploads: MountedUploads): Promise<void> {
-  return uploadFiles({ ...uploads, verb: "ensure" });
-}
-
-/** Goes back to the files of the last deploy that has succeeded. */
-export function undoUploads(uploads: MountedUploads): Promise<void> {
-  return uploadFiles({ ...uploads, verb: "undo" });
-}
-
-export async function uploadFiles({
-  access,
-  folders,
-  run,
-  verb,
-}: MountedUploads & { verb: Verb }): Promise<void> {
+export async function uploadFiles({ access, folders, run, verb }: Upload): Promise<void> {
   const agent = await connectOne(access, { checksHostKeys: true });
   for (const folder of folders) {
     const program = `${folder}/upload.cjs`;

@@ -1,6 +1,6 @@
 /** Describes backups for people. */
 import { isCutOff, isDatedAhead } from "../../../lib/contracts/backup-format";
-import { localTime } from "../../terminal/past-time";
+import { ageText, localTime } from "../../terminal/past-time";
 import { printable } from "../../terminal/printable";
 import { textTable } from "../../terminal/text-table";
 import { EMPTY, type Identity, identityIn, tagValue, UNTAGGED } from "./backup-choice";
@@ -52,10 +52,7 @@ function minuteOf(time: string): string {
 }
 
 function ageOf(time: string, now: number): string {
-  if (isDatedAhead({ time }, now)) return "unknown";
-  const minutes = Math.max(0, Math.floor((now - Date.parse(time)) / 60_000));
-  if (minutes < 120) return `${minutes} min`;
-  return minutes < 2880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(minutes / 1440)} days`;
+  return isDatedAhead({ time }, now) ? "unknown" : ageText((now - Date.parse(time)) / 1000);
 }
 
 function sizeOf({ bytes, tags }: Backup): string {

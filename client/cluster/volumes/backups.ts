@@ -123,11 +123,8 @@ export async function unpackBackup(
   backup: FoundBackup,
 ): Promise<void> {
   if (!(await unpacksWhole(cluster, volume, backup))) throw await refusalOf(cluster, volume, backup);
-  const { id, origin } = identityAfter(
-    backup,
-    await identityOf(cluster, volume),
-    randomBytes(8).toString("hex"),
-  );
+  const current = await identityOf(cluster, volume);
+  const { id, origin } = identityAfter(backup, current, randomBytes(8).toString("hex"));
   await heldStep(cluster, volume, "label", `${id} ${origin}`);
 }
 
@@ -137,12 +134,8 @@ async function unpacksWhole(
   volume: HeldVolume,
   backup: FoundBackup,
 ): Promise<boolean> {
-  const {
-    repository,
-    short_id: id,
-    tags,
-    paths: [path = ""],
-  } = backup;
+  const { repository, short_id: id, tags } = backup;
+  const [path = ""] = backup.paths;
   const needsSize = backup.bytes === undefined && tags?.includes(SEALED);
   const bytes = needsSize ? ((await sizesOf(repository, path, "--snapshot", id)).get(id) ?? 0) : backup.bytes;
   if (isCutOff({ tags, bytes })) return false;

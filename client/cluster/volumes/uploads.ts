@@ -33,12 +33,8 @@ export function declaredUploads(template: Template, folder: string): DeclaredUpl
     const directory = path.resolve(folder, asset);
     const file = path.join(directory, "manifest.json");
     if (!fs.existsSync(file)) return [];
-    return {
-      address,
-      asset,
-      directory,
-      manifest: JSON.parse(fs.readFileSync(file, "utf8")) as UploadManifest,
-    };
+    const manifest = JSON.parse(fs.readFileSync(file, "utf8")) as UploadManifest;
+    return { address, asset, directory, manifest };
   });
 }
 

@@ -12,7 +12,7 @@ import {
   startScript,
   type Stream,
 } from "../ssh/stream";
-import type { Identity } from "./backup-choice";
+import { EMPTY, type Identity } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
 import { type Listing, type Marked, namesOfSwitch } from "./old-data";
 
@@ -50,20 +50,16 @@ export function heldStep(
 }
 
 /** The identity of a volume. A volume that has none gets one. */
-export async function identityOf(
-  cluster: DeployedCluster,
-  { host, folder }: DeployedVolume,
-): Promise<Identity> {
-  const [id = "", origin = "empty"] = (await volumeData(cluster, host, "identity", folder)).split(" ");
+export async function identityOf(cluster: DeployedCluster, volume: DeployedVolume): Promise<Identity> {
+  const [id = "", origin = EMPTY] = (await volumeData(cluster, volume.host, "identity", volume.folder)).split(
+    " ",
+  );
   return { id, origin };
 }
 
 /** The contents of a volume's folder, which has the data and the old data. */
-export async function listingOf(
-  cluster: DeployedCluster,
-  { host, folder }: DeployedVolume,
-): Promise<Listing> {
-  const [now, ...names] = (await volumeData(cluster, host, "list", folder)).split("\n");
+export async function listingOf(cluster: DeployedCluster, volume: DeployedVolume): Promise<Listing> {
+  const [now, ...names] = (await volumeData(cluster, volume.host, "list", volume.folder)).split("\n");
   return { now: Number(now), names };
 }
 

@@ -5,10 +5,9 @@
  * early. Each step that changes the volume therefore names its operation, and the script refuses it once another has had the lock.
  */
 import { randomBytes } from "node:crypto";
-import { createInterface } from "node:readline";
-import { Readable } from "node:stream";
 import { progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
+import { firstLine } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import { type HeldVolume, startLockSession } from "./volume-data";
 
@@ -48,7 +47,7 @@ export async function holdingVolume<T>(
     const session = startLockSession(cluster, held);
     const alive = setInterval(() => session.input.write("\n"), ALIVE_MS);
     try {
-      const { isHeld, holder } = JSON.parse((await firstLine(session.output)) || "{}") as Turn;
+      const { isHeld, holder } = JSON.parse((await firstLine(session)) || "{}") as Turn;
       if (isHeld) return await work(held);
       await session.ended;
       // An operation that is cleaning up has no name any more.
@@ -77,14 +76,4 @@ export function holdingVolumes<T>(
   return holdingVolume(cluster, first, operation, (one) =>
     holdingVolumes(cluster, others, operation, (rest) => work([one, ...rest])),
   );
-}
-
-/** Goes on reading after the first line, because a program's end shows only once its output is read. */
-function firstLine(output: AsyncIterable<Buffer>): Promise<string> {
-  return new Promise((resolve, reject) => {
-    createInterface({ input: Readable.from(output) })
-      .on("line", resolve)
-      .on("error", reject)
-      .on("close", () => resolve(""));
-  });
 }

@@ -1,4 +1,5 @@
 import { COMMAND } from "../../terminal/command-name";
+import { ageText } from "../../terminal/past-time";
 import { textTable } from "../../terminal/text-table";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onEach } from "../ssh/run";
@@ -95,10 +96,7 @@ export function percentUsed(used: number, free: number): number {
 
 function lastBackup({ backup_time: time }: VolumeState, now: number): string {
   if (time === undefined) return "-";
-  if (time === 0) return "never";
-  const minutes = Math.max(0, Math.floor((now / 1000 - time) / 60));
-  if (minutes < 120) return `${minutes} min ago`;
-  return minutes < 2880 ? `${Math.floor(minutes / 60)} h ago` : `${Math.floor(minutes / 1440)} days ago`;
+  return time === 0 ? "never" : `${ageText(now / 1000 - time)} ago`;
 }
 
 /** The problems of volumes, each with its fix. Volumes that share an agent share its remarks. */

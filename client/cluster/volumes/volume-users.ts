@@ -81,9 +81,7 @@ async function start(cluster: DeployedCluster, service: string): Promise<void> {
   const answers = await mastersOf(cluster).each("resume", { name: service });
   const isNew = ({ code }: LauncherError) => code === "not-installed" || code === "no-launcher";
   settled(
-    answers.map(({ host, error }) =>
-      error && !isNew(error) ? { host, error } : { host, result: undefined },
-    ),
+    answers.map((one) => (one.error && isNew(one.error) ? { host: one.host, result: undefined } : one)),
   );
 }
 

@@ -1,5 +1,5 @@
 import type { Construct } from "constructs";
-import { sha256 } from "../../private/hash";
+import { sha256 } from "../../contracts/hash";
 import { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { withMetadata } from "../../private/with-metadata";

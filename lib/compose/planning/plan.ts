@@ -1,5 +1,5 @@
 import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties/task-rules";
-import { sha256 } from "../../private/hash";
+import { sha256 } from "../../contracts/hash";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import { Proxies, type ServiceRoutes } from "../proxies/proxies";
 import { mapServices } from "../reading/files";

@@ -1,7 +1,7 @@
 import { NODE_ENV_PATH } from "../../contracts/file-paths";
 import { type CloudConfig, type MachineFile } from "../../machine/cloud-config";
 import { nodeEnv } from "./node-env";
-import { sha256 } from "../../private/hash";
+import { sha256 } from "../../contracts/hash";
 import { isBootFile, lean, nodeFiles } from "./node-files";
 import { listOfRoles, type NodeRoles } from "./node-roles";
 

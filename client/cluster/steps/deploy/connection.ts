@@ -22,7 +22,7 @@ export interface Connection {
 /** Runs a step with one session for each master. At a destroy, it waits for no master that boots. */
 export async function withLaunchers(
   { access, root }: OnMasters,
-  work: (connection: Connection) => Promise<void>,
+  work: (connection: Connection) => Promise<unknown>,
 ): Promise<void> {
   const isDeploy = !("stored" in access);
   const machines = await connect(access, { checksHostKeys: isDeploy });

@@ -1,13 +1,16 @@
 /** The steps that talk to launchers. */
-import type { DeployStepInputs, JobInstallation, Update } from "../../../../lib/contracts/deploy-steps";
+import type {
+  DeployStepInputs,
+  JobInstallation,
+  OnMasters,
+  Update,
+} from "../../../../lib/contracts/deploy-steps";
 import { connectOne } from "../connect";
-import { ensureUploads, undoUploads } from "../upload-files";
+import { uploadFiles } from "../upload-files";
 import { checkBackup } from "./check-backup";
 import { withLaunchers } from "./connection";
 import { type Launchers, Reported } from "./launchers";
 import { installationOf } from "./local-upload";
-import { releaseVolume } from "./release-volume";
-import { drainAgent, removeLauncher, removeTask } from "./removals";
 import { endUpdate, installJob, runJob, startService } from "./tasks";
 import type { Uploads } from "./update";
 
@@ -52,28 +55,14 @@ function install(launchers: Launchers, input: JobInstallation): Promise<void> {
 }
 
 function uploadsOf({ uploads }: Update): Uploads | undefined {
-  return uploads && { ensure: () => ensureUploads(uploads), undo: () => undoUploads(uploads) };
+  if (uploads === undefined) return undefined;
+  const step = (verb: keyof Uploads) => () => uploadFiles({ ...uploads, verb });
+  return { ensure: step("ensure"), undo: step("undo") };
 }
 
-function connected<Name extends keyof Inputs>(name: Name) {
-  return (input: Inputs[Name]): Promise<void> =>
-    withLaunchers(input, async ({ launchers }) => void (await WITH_LAUNCHERS[name](launchers, input)));
-}
+export const needsLaunchers = (name: string): name is keyof Inputs => name in WITH_LAUNCHERS;
 
-export const DEPLOY_STEPS: {
-  readonly [Name in keyof DeployStepInputs]: (input: DeployStepInputs[Name]) => Promise<void>;
-} = {
-  "check-agents": connected("check-agents"),
-  "check-backup": connected("check-backup"),
-  "declare-aliases": connected("declare-aliases"),
-  "drain-agent": drainAgent,
-  "drop-former-links": connected("drop-former-links"),
-  "end-update": connected("end-update"),
-  "install-job": connected("install-job"),
-  "release-volume": releaseVolume,
-  "remove-launcher": removeLauncher,
-  "remove-task": removeTask,
-  "run-job": connected("run-job"),
-  "send-secrets": connected("send-secrets"),
-  "start-service": connected("start-service"),
-};
+/** Runs one of those steps. */
+export function runWithLaunchers(name: keyof Inputs, input: OnMasters): Promise<void> {
+  return withLaunchers(input, ({ launchers }) => WITH_LAUNCHERS[name](launchers, input as never));
+}

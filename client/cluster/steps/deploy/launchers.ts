@@ -1,8 +1,8 @@
-import type { ParamsOf, RequestName, ResultOf } from "../../../../lib/contracts/requests";
+import type { RequestName, ResultOf } from "../../../../lib/contracts/requests";
 import type { LogTopic } from "../../../../lib/contracts/requests/messages";
 import type { StepEvent } from "../../../../lib/contracts/step-events";
-import type { Answer, Masters } from "../../launcher/masters";
-import { LauncherError, type Listeners } from "../../launcher/session";
+import type { Answer, Call, Masters } from "../../launcher/masters";
+import { LauncherError } from "../../launcher/session";
 
 /** How often masters that went away are asked, and the pause in between: long enough for a reboot. */
 const [TRIES, PAUSE_SEC] = [20, 10];
@@ -22,8 +22,6 @@ export interface Surroundings {
 
 /** Fails a step that has reported why. */
 export class Reported extends Error {}
-
-type Call<Name extends RequestName> = [request: Name, params: ParamsOf<Name>, listeners?: Listeners<Name>];
 
 /** The launchers of a cluster as a step asks them, also while some masters reboot. It reports their logs. */
 export class Launchers {
@@ -73,24 +71,17 @@ export class Launchers {
     );
   }
 
-  /**
-   * Asks the leader, and the others in turn if that goes away.
-   *
-   * @throws LauncherError
-   */
-  public async any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
-    const answer = await this.insist(this.hosts, this.rounds(), call);
-    if (answer.error !== undefined) throw answer.error;
-    return answer.result;
+  /** Asks the leader, and the others in turn if that goes away. @throws LauncherError */
+  public any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
+    return this.among(this.hosts, ...call);
   }
 
-  /**
-   * Asks one master, and gives it the time for a reboot.
-   *
-   * @throws LauncherError
-   */
-  public async at<Name extends RequestName>(host: string, ...call: Call<Name>): Promise<ResultOf<Name>> {
-    const answer = await this.insist([host], this.rounds(), call);
+  /** Asks these masters in turn, and gives them the time for a reboot. @throws LauncherError */
+  public async among<Name extends RequestName>(
+    hosts: readonly string[],
+    ...call: Call<Name>
+  ): Promise<ResultOf<Name>> {
+    const answer = await this.insist(hosts, this.rounds(), call);
     if (answer.error !== undefined) throw answer.error;
     return answer.result;
   }
@@ -99,15 +90,10 @@ export class Launchers {
     return this.hosts.length;
   }
 
-  /**
-   * Asks one master, and does not wait for it.
-   *
-   * @throws LauncherError
-   */
+  /** Asks one master, and does not wait for it. @throws LauncherError */
   public on<Name extends RequestName>(
     host: string,
-    request: Name,
-    params: ParamsOf<Name>,
+    ...[request, params]: Call<Name>
   ): Promise<ResultOf<Name>> {
     return this.masters.on(host, request, params, { onLog: this.log });
   }
@@ -134,10 +120,8 @@ export class Launchers {
     [request, params, listeners]: Call<Name>,
   ): Promise<Answer<ResultOf<Name>>> {
     for (let [tries, last] = [0, ""]; ; tries++) {
-      const one = this.masters.only([hosts[tries % hosts.length] ?? ""]);
-      const [answer] = (await one.each(request, params, { onLog: this.log, ...listeners })) as [
-        Answer<ResultOf<Name>>,
-      ];
+      const host = hosts[tries % hosts.length] ?? "";
+      const answer = await this.masters.answerOf(host, request, params, { onLog: this.log, ...listeners });
       const waiting = answer.error?.isMissed ? pause() : undefined;
       if (answer.error === undefined || waiting === undefined) return answer;
       const { message } = answer.error;

@@ -21,12 +21,8 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
       // A follower that came first would wait for a task that the leader starts again.
       isAtOnce: true,
       async ask(launchers, { record }) {
-        const { keptFor, isOutgoing } = await launchers.on(record, "release-service", {
-          name,
-          owner,
-          successor,
-          declared,
-        });
+        const params = { name, owner, successor, declared };
+        const { keptFor, isOutgoing } = await launchers.on(record, "release-service", params);
         if (isOutgoing)
           report({
             text: `${name} keeps running until the new services are healthy`,
@@ -100,10 +96,8 @@ async function onMasters(connection: Connection, removal: Removal): Promise<void
   const results = await Promise.all(runs);
   const unreached = machines.filter((_, index) => results[index] === "unreached");
   const hosts = unreached.map(({ address }) => address).join(" ");
-  const [reached, failed] = [
-    machines.length - unreached.length,
-    results.filter((one) => one === "failed").length,
-  ];
+  const reached = machines.length - unreached.length;
+  const failed = results.filter((one) => one === "failed").length;
   if (reached === 0 && unreached.every(({ isGone }) => isGone))
     return report({ text: `${what}: skipped, because the masters (${hosts}) do not come back` });
   if (reached === 0)

@@ -13,7 +13,9 @@ type FailedWait = WaitResult & { readonly outcome: "failed" | "unfinished"; read
 
 /** The uploads that a task mounts. Both functions throw if they fail. */
 export interface Uploads {
+  /** Uploads the files again, unless the agent has this version. */
   ensure(): Promise<void>;
+  /** Goes back to the files of the last deploy that has succeeded. */
   undo(): Promise<void>;
 }
 
@@ -153,15 +155,11 @@ export class UpdateStep {
   }
 
   private async reportReturn({ name, limitSec }: ServiceWait): Promise<void> {
-    const [aftermath, step] = (await this.runsAgain({ name, limitSec }))
-      ? [
-          "the previous version runs on all replicas again, until the next deploy",
-          "failed; the previous version runs again",
-        ]
-      : [
-          "the previous version does not run on all replicas either; the masters keep trying it",
-          "failed; the previous version does not run either",
-        ];
+    const runs = await this.runsAgain({ name, limitSec });
+    const aftermath = runs
+      ? "the previous version runs on all replicas again, until the next deploy"
+      : "the previous version does not run on all replicas either; the masters keep trying it";
+    const step = `failed; the previous version ${runs ? "runs again" : "does not run either"}`;
     this.launchers.report({ text: `${name}: ${aftermath}`, aftermath, step: this.own(name, step) });
   }
 

@@ -10,7 +10,7 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { tags } from "../../../private/tags";
 import { INTERNET_PORTS } from "./firewall";
 import { warnOfQuota } from "./outbound-checks";

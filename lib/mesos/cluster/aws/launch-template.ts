@@ -9,7 +9,7 @@ import type { Construct } from "constructs";
 import { deterministicGzip } from "../../../machine/cloud-config";
 import { isEbsOptimized } from "../../../machine/instance-type";
 import { userDataBase64 } from "../../../machine/user-data-base64";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { tags } from "../../../private/tags";
 import type { ScalingGroupConfig } from "./scaling-group-config";
 

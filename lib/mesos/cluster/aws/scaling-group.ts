@@ -12,7 +12,7 @@ import {
   Token,
 } from "cdktf";
 import { Construct } from "constructs";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { tags } from "../../../private/tags";
 import { tagScaledMachines } from "./default-tags";
 import { archiveParts, fetcherArchive, SECRET_CHARACTERS } from "./group-files";

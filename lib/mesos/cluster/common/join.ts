@@ -4,7 +4,7 @@ import { Construct } from "constructs";
 import type { Machine } from "../../../machine/machine";
 import { returnToMajority } from "../live-cluster-rules/keep-majority";
 import { runningMachines } from "../live-cluster-rules/running-machines";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { resolvedOnce } from "../../../private/resolved-once";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";

@@ -9,7 +9,7 @@ import {
   parseNetwork,
   subnetAt,
 } from "../../../contracts/ipv4";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKinds } from "../../../private/property-kinds";

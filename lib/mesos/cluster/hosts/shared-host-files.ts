@@ -1,7 +1,7 @@
 import { Lazy, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import type { MachineFile } from "../../../machine/cloud-config";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { archiveOf, nodeFiles } from "../../node/node-files";
 import { idOfRoles, type NodeRole } from "../../node/node-roles";
 import type { Role } from "../../../contracts/ports";

@@ -3,7 +3,7 @@ import { Lazy, TerraformLocal, Token } from "cdktf";
 import { Construct } from "constructs";
 import { DEPLOY_ID } from "../../../contracts/deploy-id";
 import { SPEC_TRIGGER } from "../../../contracts/spec-record";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import type { ApplicationStep } from "../../../contracts/deploy-steps";
 import type { ApplicationDeploy } from "../../../contracts/requests/deploys";
 import { withMetadata } from "../../../private/with-metadata";

@@ -1,7 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { withMetadata } from "../../../private/with-metadata";
 import { localStep } from "../../ssh/step";
 import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { Annotations, Aspects, Lazy } from "cdktf";
 import type { Launcher } from "../deployment/launcher";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { localInputOf } from "../../../private/local-state";
 import { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";

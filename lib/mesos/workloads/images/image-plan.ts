@@ -5,7 +5,7 @@ import type { Construct } from "constructs";
 import { ORIGINAL_PROJECT } from "../../../contracts/context-keys";
 import { ValidationError } from "../../../errors";
 import { statsOf } from "../../../private/file-stats";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import {
   type PropertyKinds,
   refuseUnknown,

@@ -1,6 +1,6 @@
 import type { Amendment } from "../../../contracts/amendment-format";
 import type { RelatedTasks } from "../../../contracts/resource-metadata";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import type { FixedAddress } from "../../../contracts/address-format";

@@ -3,7 +3,7 @@ import { Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { type TaskSpec, versionOf } from "../../../contracts/task-spec";
 import { ValidationError } from "../../../errors";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { awaitedBy } from "../task-properties/task-link";
 import type { CompleteTask } from "../task-properties/task-rules";
 import { recordedSpec } from "./spec-record";

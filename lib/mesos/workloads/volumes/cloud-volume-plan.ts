@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { Machine } from "../../../machine/machine";
-import { sha256 } from "../../../private/hash";
+import { sha256 } from "../../../contracts/hash";
 import { validateKinds } from "../../../private/property-kinds";
 import { validateWholeNumber } from "../../../private/whole-number";
 import type { MesosHost } from "../../ssh/mesos-host";

@@ -16,7 +16,7 @@ import { writableOutdir, writeAtSynth } from "../../../../private/synth-output";
 import { UPLOAD_OUTPUT } from "../../../../contracts/terraform-names";
 import { ValidationError } from "../../../../errors";
 import { bundledLibrary } from "../../../../machine/programs";
-import { sha256 } from "../../../../private/hash";
+import { sha256 } from "../../../../contracts/hash";
 import { terraformLiteral } from "../../../../private/terraform-literal";
 import { withMetadata } from "../../../../private/with-metadata";
 import { machineList } from "../../../ssh/host-keys";
