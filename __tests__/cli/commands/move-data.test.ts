@@ -1,4 +1,4 @@
-import { Readable } from "node:stream";
+import { firstLine } from "../../../client/cluster/ssh/stream";
 import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import { askJobs } from "../../../client/cluster/jobs";
 import { askReplicas } from "../../../client/cluster/replicas";
@@ -68,8 +68,9 @@ async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]
   ] as never);
   jest.mocked(startVolumeData).mockImplementation((_cluster, _host, ...args) => {
     void step(...args);
-    return { input: { write: step, end: jest.fn() }, output: Readable.from(["7\n"]) } as never;
+    return { input: { write: step, end: jest.fn() } } as never;
   });
+  jest.mocked(firstLine).mockResolvedValue("7");
   jest
     .mocked(switchData)
     .mockImplementation((_, { name }, options) => step("switch", name, options?.subPath).then(() => true));

@@ -92,6 +92,7 @@ export class Machine {
       const outcome = await this.runOnce(command, options);
       const { failure, log } = outcome;
       if (failure?.kind !== "unreachable" || this.isGone || options.signal?.aborted) return outcome;
+      report({ isOfConnection: true });
       if (!log.includes("Connection refused")) {
         if (tries++ === TURNED_AWAY_TRIES || !TURNED_AWAY.test(log)) return outcome;
         await sleep(1_000 + Math.random() * 2_000);
@@ -192,7 +193,6 @@ export class Machine {
     const refusal = refusalIn(log);
     if (refusal === undefined) {
       const message = `${this.record} could not be reached at ${this.address}: ${reasonOf(session) || "the connection broke"}`;
-      report({ isOfConnection: true });
       return { ...session, isLost: true, failure: { kind: "unreachable", message } };
     }
     report({ missesHost: true });
