@@ -7,7 +7,7 @@ import { scriptDirectory } from "../lib/machine/script-directory";
 import { listSource } from "../lib/mesos/workloads/task-properties/file-source";
 import { isStray, STRAY_NAMES } from "../lib/contracts/stray-files";
 import { hashSources } from "../cli/new-project/package-cache";
-import { variableFiles } from "../client/stacks/variable-files";
+import { variableFiles } from "../client/terraform/variables";
 import { temporaryDirectory } from "./simulation/rehearsal/support";
 
 const FILES = ["Dockerfile", "a.auto.tfvars", "bin/run"];

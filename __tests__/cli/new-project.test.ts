@@ -8,7 +8,7 @@ import { newProject } from "../../cli/new-project/new-project";
 import { addToCache, hashSources, takeCached } from "../../cli/new-project/package-cache";
 import { projectName } from "../../cli/new-project/application-name";
 import { writeTemplate } from "../../cli/new-project/template-files";
-import { variableFiles } from "../../client/stacks/variable-files";
+import { variableFiles } from "../../client/terraform/variables";
 import { planFor } from "./new-project/support";
 
 let parent: string;

@@ -1,8 +1,7 @@
 import type { ResourceMetadata } from "../../lib/contracts/resource-metadata";
 import { stackPart } from "../../cli/deploy/part/stack-part";
-import type { Change } from "../../cli/deploy/summary/changes";
+import { type Change, resourcesOf } from "../../cli/deploy/summary/changes";
 import { tasksOf } from "../../cli/deploy/summary/tasks";
-import { resourcesOf } from "../../cli/deploy/unfinished-moves";
 import { metadataOf } from "../../client/stacks/resource-metadata";
 import {
   allResourcesOf,

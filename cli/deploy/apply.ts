@@ -24,10 +24,8 @@ export async function showPlan(
   ask?: typeof askCluster,
 ): Promise<void> {
   if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
-  summaryLines(
-    planned.name,
-    summarize(planned, await askMasters(planned, ask), await askAgents(planned)),
-  ).forEach(print);
+  const summary = summarize(planned, await askMasters(planned, ask), await askAgents(planned));
+  summaryLines(planned.name, summary).forEach(print);
 }
 
 /** @throws Error unless the user answers yes */
@@ -51,15 +49,8 @@ export async function confirm(
  *
  * @param onLine called with each line of Terraform's output
  */
-export function applyPlan(
-  session: Pick<Session, "stop">,
-  runner: StackRunner,
-  planned: PlannedStack,
-  options: ApplyOptions,
-  onLine?: (line: string) => void,
-): Promise<void> {
-  return keepingCopy(runner.name, () => applyWithProgress(session, runner, planned, options, onLine));
-}
+export const applyPlan: typeof applyWithProgress = (session, runner, ...rest) =>
+  keepingCopy(runner.name, () => applyWithProgress(session, runner, ...rest));
 
 async function applyWithProgress(
   { stop }: Pick<Session, "stop">,

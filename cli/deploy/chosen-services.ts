@@ -1,12 +1,12 @@
 import { fullName, membersOf, type Named } from "../../client/cluster/service-names";
-import { composeServices } from "../../client/stacks/compose-services";
+import { composeServices } from "../../client/stacks/resource-metadata";
 import { readManifest } from "../../client/stacks/manifest";
 import { readStack, stackFolder } from "../../client/stacks/stack-files";
 import type { Template } from "../../client/stacks/template";
 import { COMMAND } from "../../client/terminal/command-name";
 import { matches } from "./chosen-stacks";
+import { resourcesOf } from "./summary/changes";
 import { tasksOf } from "./summary/tasks";
-import { resourcesOf } from "./unfinished-moves";
 
 /** The stacks and services that a command line names. */
 export interface Choice {
@@ -97,10 +97,6 @@ export function refuseApplication(name: string): void {
 }
 
 function declaredIn(stack: string, template: Template): Declared[] {
-  const { services, jobs } = tasksOf(resourcesOf(template));
-  return [...services, ...jobs].map(({ name, spec }) => ({
-    stack,
-    service: name,
-    application: spec.application,
-  }));
+  const { all } = tasksOf(resourcesOf(template));
+  return all.map(({ name, spec }) => ({ stack, service: name, application: spec.application }));
 }

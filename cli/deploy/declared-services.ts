@@ -1,9 +1,9 @@
 /** The services and jobs of the program. The masters know neither their dependencies, nor those that are not deployed. */
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import type { Named } from "../../client/cluster/service-names";
-import { type Job, tasksOf } from "./summary/tasks";
-import { resourcesOf } from "./unfinished-moves";
-import { composeServices } from "../../client/stacks/compose-services";
+import { resourcesOf } from "./summary/changes";
+import { tasksOf } from "./summary/tasks";
+import { composeServices } from "../../client/stacks/resource-metadata";
 import { readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
 import { whyUnusable } from "../../client/stacks/stale-stacks";
 import { listOf, type Template } from "../../client/stacks/template";
@@ -23,8 +23,7 @@ export function readDeclared(): Declared[] {
 /** Those of one stack. */
 export function declaredIn(stack: string, template: Template): Declared[] {
   const ofCompose = composeServices(template).map((one) => ({ ...one, stack, isFromCompose: true }));
-  const { services, jobs } = tasksOf(resourcesOf(template));
-  const all: Job[] = [...services, ...jobs];
+  const { all } = tasksOf(resourcesOf(template));
   const names = new Map(all.map(({ name, run, resource }) => [(run ?? resource).address, name]));
   const others = all
     .filter(({ name }) => !ofCompose.some(({ service }) => service === name))

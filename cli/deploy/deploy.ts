@@ -151,18 +151,11 @@ async function deployUnchanged(
   for (const followers of missed) await restartFollowers(followers);
 }
 
-/** Plans that are made before their turn. They hold as long as no other stack is changed. */
-interface EarlyPlans {
-  take(runner: StackRunner): Promise<PlannedStack> | undefined;
-  /** Forgets those that were not taken, and waits until their locks are released. */
-  drop(): Promise<void>;
-}
-
 /** Number of stacks that are planned early. Each Terraform starts its own providers, and that of AWS takes about 600 MiB. */
 const EARLY = 4;
 
-/** Begins to plan stacks at the same time, because most deploys change only the last. */
-function planEarly(planner: StackPlanner, runners: readonly StackRunner[], signal: AbortSignal): EarlyPlans {
+/** Begins to plan stacks at the same time, because most deploys change only the last. The plans hold as long as no other stack is changed. */
+function planEarly(planner: StackPlanner, runners: readonly StackRunner[], signal: AbortSignal) {
   const dropped = new AbortController();
   signal.addEventListener("abort", () => dropped.abort());
   const plans = new Map(
@@ -170,7 +163,8 @@ function planEarly(planner: StackPlanner, runners: readonly StackRunner[], signa
   );
   const ended = Promise.allSettled(plans.values());
   return {
-    take: (runner) => (dropped.signal.aborted ? undefined : plans.get(runner)),
+    take: (runner: StackRunner) => (dropped.signal.aborted ? undefined : plans.get(runner)),
+    /** Forgets those that were not taken, and waits until their locks are released. */
     drop: async () => {
       dropped.abort();
       await ended;

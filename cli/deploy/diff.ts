@@ -1,13 +1,12 @@
 import { type Migration, needsMigration, planMigration, requireNoRefusals } from "../migration";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print } from "../../client/terminal/print";
-import { TerraformFailure } from "../../client/terraform/run-terraform";
+import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import { showPlan } from "./apply";
 import { readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { inSession, type SessionOptions } from "./session";
-import type { PlannedStack } from "../../client/terraform/stack-runner";
 import { askAgents, askMasters, summarize } from "./summary";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
@@ -67,8 +66,13 @@ export async function diff(
             summarize(planned, await askMasters(planned), await askAgents(planned))),
         });
         if (options.json || migrates(stack.name)) continue;
+        const others = after.join(" and ");
         if (movesState) print(`${stack.name}: ${UNMOVED}`);
-        else await show(stack.name, planned, after, options);
+        else if (planned === undefined) print(`${stack.name}: can be planned once ${others} is deployed`);
+        else {
+          await showPlan(planned, options);
+          if (after.length > 0) print(`${stack.name}: a deploy of ${others} may change this plan`);
+        }
       }
       planner.moves.warn();
       const removedStacks = removed.map(({ name }) => name);
@@ -81,19 +85,6 @@ export async function diff(
 
 /** Throws the error of a plan, unless the stack reads a state or an output that a deploy of other stacks has yet to write. */
 function unlessWaiting(error: unknown, after: readonly string[]): undefined {
-  if (after.length > 0 && error instanceof TerraformFailure && /remote[_ ]state/.test(error.message))
-    return undefined;
+  if (after.length > 0 && lacksRemoteState(error)) return undefined;
   throw error;
-}
-
-async function show(
-  name: string,
-  planned: PlannedStack | undefined,
-  after: readonly string[],
-  options: SessionOptions,
-): Promise<void> {
-  const others = after.join(" and ");
-  if (planned === undefined) return print(`${name}: can be planned once ${others} is deployed`);
-  await showPlan(planned, options);
-  if (after.length > 0) print(`${name}: a deploy of ${others} may change this plan`);
 }

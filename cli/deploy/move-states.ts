@@ -15,10 +15,9 @@ import { dataFolder, recordedBackend } from "../../client/stacks/data-folder";
 import { readStack, readStacksAround } from "../../client/stacks/stack-files";
 import { plural } from "../../lib/contracts/plural";
 import { progress } from "../../client/terminal/print";
-import { terraformIn } from "../../client/terraform/command-text";
+import { terraformIn } from "../../client/terraform/provide-terraform";
 import { readStates, StateStore } from "../../client/terraform/state-store";
 import type { StackRunner } from "../../client/terraform/stack-runner";
-import { stateMove } from "./state-move-rule";
 
 /** A state that is to be copied, and the one that it replaces. */
 interface Copy {
@@ -139,4 +138,28 @@ function nameOf(folder: string, workspace: string): string {
 
 function described(state: State): string {
   return `${plural(resourceIds(state).length, "resource")}, lineage ${state.lineage}, serial ${state.serial}`;
+}
+
+/**
+ * How a state gets to a new backend:
+ *
+ * - `copy`: nothing is there, or an older version
+ * - `keep`: the state that is there stays, because it is the same or newer, or because there is nothing to copy
+ * - `conflict`: another state is there
+ */
+type StateMove = "copy" | "keep" | "conflict";
+
+/** Decides this for a state, and the one that is at the new place. */
+export function stateMove(old: State, there: State | undefined): StateMove {
+  const isSameLineage = there?.lineage === old.lineage;
+  // an empty state that is newer records a destroy
+  if (isSameLineage && there.serial > old.serial) return "keep";
+  if (isEmpty(old) && !isSameLineage) return "keep";
+  if (there === undefined || isEmpty(there)) return "copy";
+  if (isDeepStrictEqual([old.resources, old.outputs], [there.resources, there.outputs])) return "keep";
+  return isSameLineage && there.serial < old.serial ? "copy" : "conflict";
+}
+
+function isEmpty({ resources, outputs = {} }: State): boolean {
+  return resources.length === 0 && Object.keys(outputs).length === 0;
 }

@@ -1,7 +1,8 @@
 /** `deploy --no-start SERVICE` also installs a Compose service whose profile is not active, so that `run` can use it. */
+import { isStepType } from "../../client/terraform/plan";
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import { fullName } from "../../client/cluster/service-names";
-import { composeServices } from "../../client/stacks/compose-services";
+import { composeServices } from "../../client/stacks/resource-metadata";
 import { readManifest } from "../../client/stacks/manifest";
 import { readStack, stackFolder } from "../../client/stacks/stack-files";
 import { synthesize } from "../../client/stacks/synthesize";
@@ -35,7 +36,7 @@ export async function withOtherProfiles(names: readonly string[], work: () => Pr
 /** @throws Error with the command that asks, if a plan also changes machines, firewalls, data, or anything in a cloud */
 export function refuseMoreThanTasks(planned: DeployPlan, command: string): void {
   const { machines, openings = [], data, others } = summarize(planned);
-  const foreign = others.filter(({ type }) => !["null_resource", "terraform_data"].includes(type));
+  const foreign = others.filter(({ type }) => !isStepType(type));
   if ([machines, openings, data, foreign].some(({ length }) => length > 0))
     throw new Error(`this plan also changes the cluster, so you must confirm it; run first: ${command}`);
 }

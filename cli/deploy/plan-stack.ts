@@ -10,9 +10,9 @@ import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
-import { type Change, changesOf, isTainted, uploadsAmendments } from "./summary/changes";
+import { type Change, changesOf, isTainted, resourcesOf, uploadsAmendments } from "./summary/changes";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
-import { resourcesOf, UnfinishedMoves } from "./unfinished-moves";
+import { UnfinishedMoves } from "./unfinished-moves";
 
 /** Options of `deploy` and `diff` that add to a plan. */
 export interface PlanOptions {
@@ -65,7 +65,7 @@ export class StackPlanner {
     const changes = plan === undefined ? resourcesOf(template) : changesOf(plan, template);
     const tasks = tasksOf(changes);
     const names = this.choice.services.get(runner.name);
-    const named = [...tasks.services, ...tasks.jobs].filter(({ name }) => names?.includes(name) ?? true);
+    const named = tasks.all.filter(({ name }) => names?.includes(name) ?? true);
     let included = withAwaited(tasks, named);
     if (this.options.start === false)
       return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
@@ -127,7 +127,7 @@ export function repairedResources(template: Template): string[] {
   return resourcesOf(template)
     .filter((one) => {
       const isOurs =
-        stepsIn(one.block).length > 0 || /\/bin\/[\w-]+/.test(JSON.stringify(one.block?.provisioner ?? []));
+        stepsIn(one.block).length > 0 || (one.cluster !== undefined && one.block?.provisioner !== undefined);
       return uploadsAmendments(one) || (isOurs && "repair" in ((one.block?.triggers ?? {}) as Block));
     })
     .map(({ address }) => address);

@@ -81,11 +81,8 @@ function onlyInFiles(project: string, known: readonly KnownStack[]): KnownStack[
   return fs.readdirSync(project).flatMap((file) => {
     const name = STATE_FILE.exec(file)?.[1];
     if (name === undefined || known.some((one) => one.name === name)) return [];
-    return {
-      name,
-      dependencies: [],
-      backend: { type: "local", config: { path: path.resolve(project, file) } },
-    };
+    const backend = { type: "local", config: { path: path.resolve(project, file) } };
+    return { name, dependencies: [], backend };
   });
 }
 

@@ -79,11 +79,8 @@ export async function inSession(
     );
     for (const stack of removed) if (!named.includes(stack)) stack.notice.forEach(progress);
     const chosen = chosenStacks(all, options.stacks ?? names, named);
-    copies = new StateCopies(
-      project,
-      chosen.map(({ name }) => name),
-      options,
-    );
+    const chosenNames = chosen.map(({ name }) => name);
+    copies = new StateCopies(project, chosenNames, options);
     await openCopies(copies, options.onlyPlans ? "plan" : "change", options);
     stop.signal.throwIfAborted();
     // now, so that they notice every later synth

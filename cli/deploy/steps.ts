@@ -1,13 +1,13 @@
 /** Deploys in several steps, between which a command works on the machines. */
 import { deployedProject, owningMachines, synthesizedProject } from "../../client/cluster/chosen-cluster";
 import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { type MachineOutput, ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { clusterSummaries } from "../../client/stacks/cluster-summary";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print } from "../../client/terminal/print";
-import { existingResources, type Plan, type StateResource } from "../../client/terraform/plan";
+import { existingResources, outputsOf, type Plan, type StateResource } from "../../client/terraform/plan";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { plannedCluster } from "./deployed-clusters";
 import { refuseLostData } from "./kept-data";
 import { inSession, type Session } from "./session";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
@@ -107,24 +107,13 @@ export class Steps {
 
   /** The cluster as it is after a plan of its whole stack, without the machines that have no address yet. */
   public clusterAfter({ plan, folder }: PlannedStack): Promise<DeployedCluster> {
-    const outputs = Object.fromEntries(
-      Object.entries(plan?.output_changes ?? {})
-        .filter(([name, { after }]) => /^mesos_(cluster|volumes)_/.test(name) && after)
-        .map(([name, { after }]) => [name, { value: after }]),
-    );
-    const output = ownOutputs(outputs).find(({ name }) => name === this.cluster.name);
+    const output = plannedCluster(plan, this.cluster.name);
     if (output === undefined) throw new Error(`the plan has no output for the cluster ${this.cluster.name}`);
-    const exists = (machine: MachineOutput) => "host" in machine;
-    const known = {
-      ...output,
-      masters: output.masters.filter(exists),
-      agents: output.agents.filter(exists),
-      urls: [],
-    };
-    return withKeyAgents({
-      ...clusterOf(known, folder, outputs),
-      privateKeyFile: this.cluster.privateKeyFile,
-    });
+    const outputs = Object.entries(outputsOf(plan, "after")).filter(([name]) =>
+      /^mesos_(cluster|volumes)_/.test(name),
+    );
+    const { privateKeyFile } = this.cluster;
+    return withKeyAgents({ ...clusterOf(output, folder, Object.fromEntries(outputs)), privateKeyFile });
   }
 
   private async deploy(runners: readonly StackRunner[]): Promise<void> {

@@ -7,19 +7,19 @@ import { leftRemark } from "../../client/cluster/left-tasks";
 import { ownOutputs, type StackOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import { outputsInLocalState } from "../../client/stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../client/stacks/stack-files";
-import { allResourcesOf, type Block, type Template, stepInput } from "../../client/stacks/template";
+import { type Block } from "../../client/stacks/template";
 import { progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { deployedClusters } from "./deployed-clusters";
 import { canLogInEarly } from "./early-login";
 import type { Session } from "./session";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
-import { type Change, changesOf, uploadsAmendments, stopsTasks } from "./summary/changes";
+import { type Change, changesOf, resourcesOf, stopsTasks, uploadsAmendments } from "./summary/changes";
 import type { Answers, Declarations } from "./summary/declarations";
 import { askCluster } from "./summary/masters";
 import { leftBy } from "./summary/moves";
 import { scaledByHand } from "./summary/scales";
-import { isInstalled, stoppedBy } from "./summary/tasks";
+import { installedIn, stoppedBy } from "./summary/tasks";
 
 /** The resources of each stack of a program. */
 export type Program = ReadonlyMap<string, readonly Change[]>;
@@ -106,16 +106,6 @@ export class UnfinishedMoves {
   }
 }
 
-/** All resources of a stack, as in a plan without changes. */
-export function resourcesOf(template: Template): Change[] {
-  const all = allResourcesOf(template).map(({ address, type }) => ({
-    address,
-    type,
-    change: { actions: ["no-op"] },
-  }));
-  return changesOf({ resource_changes: all }, template);
-}
-
 /**
  * The addresses to replace, so that a stack installs those of its tasks again that another stack has installed and no longer declares.
  *
@@ -127,7 +117,7 @@ export function toTakeBack(
   answers: Answers,
   changes: readonly Change[],
 ): string[] {
-  const planned = new Set(changes.flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])));
+  const planned = installedIn(changes);
   const resources = (program.get(stack) ?? []).filter(({ address }) => !planned.has(address));
   const tasks = resources.filter((resource) => {
     const [name, { cluster }] = [resource.metadata.installs?.name, resource];
@@ -166,10 +156,4 @@ function declares(
   name: string,
 ): boolean {
   return (resources ?? []).some((one) => one.cluster === cluster && one.metadata.installs?.name === name);
-}
-
-/** Whether a resource starts a service, installs or runs a job, ends an update, or uploads files to a volume. */
-export function isOfTask({ metadata, block }: Change): boolean {
-  const { installs, runs, endsUpdate } = metadata;
-  return (installs ?? runs ?? endsUpdate) !== undefined || stepInput(block, "upload-files") !== undefined;
 }

@@ -1,6 +1,7 @@
 /** Compares the tasks of an old cluster with those of the new program. */
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { LABELS, WORD_PREFIX } from "../../lib/contracts/definition-format";
+import { sha256 } from "../../lib/contracts/hash";
 import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { isFolderImage } from "../../lib/contracts/pin-format";
 import { shortHash } from "../../lib/contracts/short-hash";
@@ -17,7 +18,7 @@ import {
   VALUES_MARK,
 } from "./definitions";
 import type { StoredTask } from "./facts";
-import { type DeclaredTask, sha256 } from "./program";
+import { type DeclaredTask } from "./program";
 
 /** A task before and after the migration. */
 export interface Pair {

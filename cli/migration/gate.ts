@@ -8,6 +8,7 @@ import {
 import { metadataOf } from "../../client/stacks/resource-metadata";
 import type { Template } from "../../client/stacks/template";
 import type { StackRunner } from "../../client/terraform/stack-runner";
+import { type StoredState, valueIn } from "./state";
 
 /** The gate of one cluster in a stack. */
 export interface Gate {
@@ -16,18 +17,6 @@ export interface Gate {
   readonly address: string;
   /** The address of a resource that the stack has in every format. */
   readonly oldest: string;
-}
-
-/** A state, as `terraform state pull` prints it. */
-export interface StoredState {
-  readonly lineage?: string;
-  readonly outputs?: Readonly<Record<string, unknown>>;
-  readonly resources?: readonly {
-    readonly module?: string;
-    readonly type: string;
-    readonly name: string;
-    readonly instances: readonly { readonly attributes?: Readonly<Record<string, unknown>> }[];
-  }[];
 }
 
 /** The gates that a synthesized stack declares. */
@@ -40,24 +29,12 @@ export function gatesOf(template: Template): Gate[] {
 /** The gates that would refuse a plan with this state, because their cluster is in an older format. */
 export function closedGates(template: Template, { resources = [] }: StoredState): Gate[] {
   const stored = (address: string) =>
-    resources.find(({ module, type, name }) => !module && `${type}.${name}` === address)?.instances[0]
-      ?.attributes;
-  // Terraform stores a value of any type as an object with the value and its type.
-  const valueOf = (attribute: unknown) => (attribute as { value?: unknown } | null | undefined)?.value;
+    resources.find(({ module, type, name }) => !module && `${type}.${name}` === address)?.instances[0];
   return gatesOf(template).filter(({ address, oldest }) => {
     const [gate, mark] = [stored(address), stored(oldest)];
-    if (gate !== undefined) return Number(valueOf(gate.input)) < FORMAT;
-    return mark !== undefined && valueOf(mark.triggers_replace) !== NEW_CLUSTER_MARK;
+    if (gate !== undefined) return Number(valueIn(gate, "input")) < FORMAT;
+    return mark !== undefined && valueIn(mark, "triggers_replace") !== NEW_CLUSTER_MARK;
   });
-}
-
-/**
- * Reads the state of a stack from its backend, without the providers.
- *
- * @throws TerraformFailure
- */
-export async function storedState(runner: StackRunner): Promise<StoredState> {
-  return JSON.parse((await runner.read("state", "pull")).join("\n") || "{}") as StoredState;
 }
 
 /** A runner whose plans pass the gates. With `done`, a plan without targets that replaces the gates records the format. */

@@ -8,7 +8,7 @@ import type { Block } from "../../client/stacks/template";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print, progress } from "../../client/terminal/print";
 import { TerraformFailure } from "../../client/terraform/run-terraform";
-import { closedGates, storedState } from "./gate";
+import { closedGates } from "./gate";
 import { Machines } from "./machines";
 import { currentLogin, findClusters, type FoundCluster, loginTo, userDataOf } from "./old-clusters";
 import { findOldStacks, type FoundStack } from "./old-stacks";
@@ -18,6 +18,7 @@ import { planLines } from "./plan-text";
 import { isNode } from "./read-facts";
 import { forgottenSettings, otherRegion } from "./shop-settings";
 import { Stack } from "./stack";
+import { storedState } from "./state";
 import { migrateAll, type MigratedCluster, type MigratedStack } from "./steps";
 import { measureOn, surveyCluster } from "./survey";
 

@@ -24,7 +24,6 @@ import { lockCluster } from "./lock";
 import type { ClusterPlan } from "./plan";
 import { copiedSize } from "./plan-text";
 import { announced, onAll, runAsRoot, runScript } from "./scripts";
-import type { MachineWork } from "./steps";
 
 /** Properties for `Machines`. */
 export interface MachinesProps {
@@ -49,7 +48,8 @@ const IN_FOLDER = `install -d -m 0755 ${posix.dirname(MIGRATION_FOLDER)}; instal
 /** On a plain Mesos, the folder above has nothing else. */
 const REMOVE_FOLDER = `rmdir ${MIGRATION_FOLDER} ${posix.dirname(MIGRATION_FOLDER)} 2>/dev/null || true`;
 
-export class Machines implements MachineWork {
+/** The work on the machines of one cluster. */
+export class Machines {
   private readonly cluster: DeployedCluster;
   private readonly name: string;
 
@@ -58,6 +58,7 @@ export class Machines implements MachineWork {
     this.name = props.cluster.name ?? "";
   }
 
+  /** Gives the masters the facts, and an empty journal. */
   public storeFacts(facts: Facts): Promise<void> {
     this.props.signal.throwIfAborted();
     return this.onMasters(
@@ -66,12 +67,14 @@ export class Machines implements MachineWork {
     );
   }
 
+  /** Adds entries to the journal. */
   public async note(...steps: string[]): Promise<void> {
     // The first line break ends an entry that a power cut has left incomplete.
     await this.onMasters(`${IN_FOLDER}; cat >>journal; sync journal .`, `\n${steps.join("\n")}\n`);
     this.props.signal.throwIfAborted();
   }
 
+  /** Notes `HALTED`, stops the launchers, and saves their folders. No task starts afterwards. */
   public stopLaunchers(plan: ClusterPlan): Promise<void> {
     return announced(`${this.name}: stopping the masters, and saving their folders`, async () => {
       if (plan.renewal === "machines") await this.retireLauncher(plan, "halt-master");
@@ -79,6 +82,7 @@ export class Machines implements MachineWork {
     });
   }
 
+  /** Ends all tasks, and copies folders out of their containers. */
   public endTasks(plan: ClusterPlan): Promise<void> {
     const { facts, copies, graceSec, renewal } = plan;
     this.props.signal.throwIfAborted();
@@ -92,16 +96,13 @@ export class Machines implements MachineWork {
           .flatMap((one) =>
             Object.keys(one.folders).map((path) => `${one.id} ${archiveName(one, path)} ${path}\n`),
           );
-        return runScript(
-          this.cluster,
-          host,
-          ["containers", "save", `${Math.ceil(graceSec)}`],
-          lines.join(""),
-        );
+        const script = ["containers", "save", `${Math.ceil(graceSec)}`];
+        return runScript(this.cluster, host, script, lines.join(""));
       });
     });
   }
 
+  /** Removes the old launchers and their definitions, and the old nodes. */
   public async retire(plan: ClusterPlan): Promise<void> {
     const { masters, agents } = this.cluster;
     const hosts = [...new Set([...masters, ...agents])];
@@ -119,6 +120,7 @@ export class Machines implements MachineWork {
       );
   }
 
+  /** Puts a copy into its volume. */
   public fill({ container, path, to, store }: Copy): Promise<void> {
     const { name, host = "" } = container;
     const size = copiedSize([{ container, path }]);
@@ -143,7 +145,7 @@ export class Machines implements MachineWork {
     );
   }
 
-  /** The launcher reads a completion beside the definition that a replica wants. */
+  /** Records that an installed service has run to its end. The launcher reads a completion beside the definition that a replica wants. */
   public async complete({ facts }: ClusterPlan, { old }: Pair): Promise<void> {
     const writes = Object.entries(old.completions).map(([replica, completion]) => {
       const text = shellWord(JSON.stringify({ ...completion, holds: true, serial: 1 }));
@@ -153,12 +155,14 @@ export class Machines implements MachineWork {
     await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
   }
 
+  /** Records that these services are no one-time steps. */
   public async markServers({ facts }: ClusterPlan, names: readonly string[]): Promise<void> {
     const [folder, marks] = [`${shellWord(facts.root)}/tasks`, names.map((name) => `${name}.served`)];
     const line = `mkdir -p -m 700 ${folder}; cd ${folder}; touch ${marks.join(" ")}; sync --file-system .`;
     await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
   }
 
+  /** Gives a deployed service its former number of replicas. */
   public async scale({ old: { name, scale } }: Pair): Promise<void> {
     const cluster = await this.props.current();
     progress(`${this.name}: scaling ${name} to ${plural(scale ?? 0, "replica")}, as it was`);
@@ -173,6 +177,11 @@ export class Machines implements MachineWork {
     }
   }
 
+  /**
+   * Deletes copies that are in their volumes.
+   *
+   * @param isLast whether no other project is left to migrate, so that the copies of the launchers' folders go too
+   */
   public async cleanUp(plan: ClusterPlan, filled: readonly Copy[], isLast: boolean): Promise<void> {
     const { masters, agents } = this.cluster;
     const fileOf = ({ container, path }: Copy) => `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
@@ -194,6 +203,7 @@ export class Machines implements MachineWork {
     }
   }
 
+  /** Deletes the facts and the journal. */
   public dropJournal(): Promise<void> {
     return this.onMasters(`rm -f ${MIGRATION_FOLDER}/{facts.json,journal}; ${REMOVE_FOLDER}`);
   }
@@ -205,13 +215,8 @@ export class Machines implements MachineWork {
 
   private async retireNode(host: string): Promise<void> {
     const { cluster, props } = this;
-    if (!props.userData.has(host))
-      await runAsRoot(
-        cluster,
-        host,
-        'eval "$(cat)"',
-        HOST_CORRECTIONS.map((file) => fs.readFileSync(file, "utf8")).join("\n"),
-      );
+    const corrections = HOST_CORRECTIONS.map((file) => fs.readFileSync(file, "utf8")).join("\n");
+    if (!props.userData.has(host)) await runAsRoot(cluster, host, 'eval "$(cat)"', corrections);
     await runScript(cluster, host, ["retire-node"]);
     const printed = await runScript(cluster, host, ["remove-docker"]);
     if (printed !== "") progress(`${host}: ${printed.trim()}`);
@@ -223,12 +228,8 @@ export class Machines implements MachineWork {
     const unpacking = "base64 --decode | tar --extract --gzip --touch --no-same-owner --directory /";
     // An interrupted deploy must not end a run of apt.
     const boot = `${command.map(shellWord).join(" ")} &>${MIGRATION_FOLDER}/boot.log || { tail ${MIGRATION_FOLDER}/boot.log; exit 1; }`;
-    return runAsRoot(
-      this.cluster,
-      host,
-      `${unpacking}; ${boot}; rm ${MIGRATION_FOLDER}/boot.log`,
-      tarGzip(files).toString("base64"),
-    );
+    const archive = tarGzip(files).toString("base64");
+    return runAsRoot(this.cluster, host, `${unpacking}; ${boot}; rm ${MIGRATION_FOLDER}/boot.log`, archive);
   }
 
   private retireLauncher({ facts }: ClusterPlan, ...args: string[]): Promise<void> {

@@ -3,7 +3,6 @@ import type { CloudConfig } from "../../lib/machine/cloud-config";
 import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
 import {
   type ClusterOutput,
-  type MachineOutput,
   ownOutputs,
   type StackOutputs,
 } from "../../client/cluster/outputs/cluster-outputs";
@@ -12,9 +11,9 @@ import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { clusterSummaries } from "../../client/stacks/cluster-summary";
 import { type Block, resourcesOf } from "../../client/stacks/template";
 import { declaredUserData, userDataConfig } from "../../client/stacks/user-data";
-import { storedState } from "./gate";
+import { plannedCluster } from "../deploy/deployed-clusters";
 import type { FoundStack } from "./old-stacks";
-import { instancesIn } from "./state";
+import { instancesIn, storedState } from "./state";
 
 /** An old cluster, with the stacks that create or use it. */
 export interface FoundCluster {
@@ -34,7 +33,8 @@ export function findClusters(stacks: readonly FoundStack[]): FoundCluster[] {
       const isOwn = clusterSummaries(found.stack.template).some(
         ([, one]) => one.name === name && !one.isImported,
       );
-      const output = plannedOutput(found, name, isOwn);
+      // A master on AWS keeps its address while it has no machine.
+      const output = plannedCluster(found.planned?.plan, name, isOwn ? ["host", "instance_id"] : ["host"]);
       const same = clusters.find(
         (one) => !isOwn && (output ? placeOf(one.output) === placeOf(output) : one.name === name),
       );
@@ -46,23 +46,6 @@ export function findClusters(stacks: readonly FoundStack[]): FoundCluster[] {
         );
     }
   return clusters;
-}
-
-function plannedOutput({ planned }: FoundStack, cluster: string, isOwn: boolean): ClusterOutput | undefined {
-  const outputs = Object.entries(planned?.plan?.output_changes ?? {}).filter(([, { after }]) => after);
-  const output = ownOutputs(
-    Object.fromEntries(outputs.map(([name, { after }]) => [name, { value: after }])),
-  ).find(({ name }) => name === cluster);
-  // A master on AWS keeps its address while it has no machine.
-  const exists = (machine: MachineOutput) => "host" in machine && (!isOwn || "instance_id" in machine);
-  return (
-    output && {
-      ...output,
-      masters: output.masters.filter(exists),
-      agents: output.agents.filter(exists),
-      urls: [],
-    }
-  );
 }
 
 function placeOf({ masters, bastion }: ClusterOutput): string {

@@ -4,12 +4,12 @@ import { VOLUMES_OUTPUT } from "../../lib/contracts/terraform-names";
 import type { DeployedVolume } from "../../client/cluster/volumes/deployed-volumes";
 import type { Texts } from "../deploy/summary/changes";
 import { COMMAND } from "../../client/terminal/command-name";
-import { parsed } from "../../client/terraform/parsed";
+import { parsed } from "../../lib/contracts/attempt";
 import type { StackRunner } from "../../client/terraform/stack-runner";
-import { closedGates, storedState, type StoredState } from "./gate";
+import { closedGates } from "./gate";
 import { missingLinks } from "./links";
 import { declaredOn, type OldStack } from "./plan";
-import { instancesIn } from "./state";
+import { instancesIn, storedState, type StoredState } from "./state";
 
 /** The ways in which a recovery differs if the state is old. */
 export interface OldRecovery {

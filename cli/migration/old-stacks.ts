@@ -4,10 +4,11 @@ import type { Session } from "../deploy/session";
 import { COMMAND } from "../../client/terminal/command-name";
 import { progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
-import { TerraformFailure } from "../../client/terraform/run-terraform";
+import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
-import { closedGates, type Gate, gatesOf, storedState, throughGates } from "./gate";
+import { closedGates, type Gate, gatesOf, throughGates } from "./gate";
 import type { OldStack } from "./plan";
+import { storedState } from "./state";
 
 /** An old stack in a session. */
 export interface FoundStack {
@@ -67,8 +68,7 @@ async function plan(
   try {
     return await runner.plan(false, stop.signal, [], dataRecords(runner.template));
   } catch (error) {
-    if (earlier.length > 0 && error instanceof TerraformFailure && /remote[_ ]state/.test(error.message))
-      return undefined;
+    if (earlier.length > 0 && lacksRemoteState(error)) return undefined;
     throw error;
   } finally {
     runner.discardPlan();

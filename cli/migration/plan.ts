@@ -12,12 +12,11 @@ import {
   type Pair,
 } from "./differences";
 import type { Facts, StoredTask } from "./facts";
-import type { StoredState } from "./gate";
 import { taskEntry } from "./journal";
 import { missingAccess, missingLinks } from "./links";
 import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
 import { savedData } from "./saved-data";
-import { instancesIn, valueIn } from "./state";
+import { instancesIn, type StoredState, valueIn } from "./state";
 import { tlsRefusals } from "./tls";
 
 /**

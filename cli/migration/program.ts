@@ -1,26 +1,22 @@
 /** Reads what the new program declares for a cluster from its synthesized stacks. */
-import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { type PlannedStack } from "../../client/terraform/stack-runner";
 import type { Amendment } from "../../lib/contracts/amendment-format";
 import { type DataMount, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
+import { sha256 } from "../../lib/contracts/hash";
 import { taskInfo } from "../../lib/contracts/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { stepInput, type Template } from "../../client/stacks/template";
+import { stepInput } from "../../client/stacks/template";
+import { resourcesOf } from "../deploy/summary/changes";
 import { UNKNOWN } from "../deploy/summary/specs";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
-import { resourcesOf } from "../deploy/unfinished-moves";
 import { clusterSummaries, type Task } from "../../client/stacks/cluster-summary";
-import { metadataOf } from "../../client/stacks/resource-metadata";
 import { mentionedHosts } from "./mentioned-hosts";
 
 /** A synthesized stack. */
-export interface ProgramStack {
-  readonly name: string;
-  readonly folder: string;
-  readonly template: Template;
-}
+export type ProgramStack = Pick<PlannedStack, "name" | "folder" | "template">;
 
 /** A service or a job of the new program. */
 export interface DeclaredTask {
@@ -61,12 +57,9 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
   const records = resources.flatMap((one) =>
     one.cluster === cluster ? recordedServices(one.block?.input) : [],
   );
-  const metadata = metadataOf(stack.template);
-  const images = resources.flatMap(
-    (one) => (one.cluster === cluster && metadata.get(one.address)?.image) || [],
-  );
-  const { services, jobs } = tasksOf(resources);
-  const read = (task: Job, isJob: boolean): DeclaredTask[] => {
+  const images = resources.flatMap((one) => (one.cluster === cluster && one.metadata.image) || []);
+  const { all, jobs } = tasksOf(resources);
+  return all.flatMap((task) => {
     const { name, resource, spec, amendment, run } = task;
     if (resource.cluster !== cluster) return [];
     const summary = summaries.find((one) => one.name === name);
@@ -74,30 +67,27 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
     const definition = taskInfo(spec, name, "0");
     const values = [...valuesOf(task, stack.folder)];
     const texts = new Map(values.map(([key, value]) => [key, String(value)]));
-    return [
-      {
-        name,
-        stack: stack.name,
-        isJob,
-        address: resource.address,
-        run: run?.address,
-        spec,
-        definition,
-        replicas: spec.autoscaling?.minReplicas ?? spec.replicas ?? 0,
-        build: images.flatMap(({ tasks, build }) =>
-          build && tasks.includes(name) ? `${build.name}:${build.tag}` : [],
-        )[0],
-        amendment,
-        ports: summary?.ports ?? [],
-        routes: summary?.routes ?? [],
-        mounts: data?.mounts ?? mountsOf(summary, definition),
-        data,
-        values: new Map(values.map(([key, value]) => [key, sha256(value)])),
-        mentions: mentionedHosts(definition, texts).filter((other) => other !== name),
-      },
-    ];
-  };
-  return [...services.flatMap((one) => read(one, false)), ...jobs.flatMap((one) => read(one, true))];
+    return {
+      name,
+      stack: stack.name,
+      isJob: jobs.includes(task),
+      address: resource.address,
+      run: run?.address,
+      spec,
+      definition,
+      replicas: spec.autoscaling?.minReplicas ?? spec.replicas ?? 0,
+      build: images.flatMap(({ tasks, build }) =>
+        build && tasks.includes(name) ? `${build.name}:${build.tag}` : [],
+      )[0],
+      amendment,
+      ports: summary?.ports ?? [],
+      routes: summary?.routes ?? [],
+      mounts: data?.mounts ?? mountsOf(summary, definition),
+      data,
+      values: new Map(values.map(([key, value]) => [key, sha256(value)])),
+      mentions: mentionedHosts(definition, texts).filter((other) => other !== name),
+    };
+  });
 }
 
 function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): DataMount[] {
@@ -124,9 +114,4 @@ function valuesOf({ resource, spec }: Job, folder: string): Map<string, string |
   });
   const plain = Object.entries(spec.environment ?? {}).filter(([, value]) => value !== UNKNOWN);
   return new Map<string, string | Buffer>([...plain, ...secrets]);
-}
-
-/** In hexadecimal digits. */
-export function sha256(value: string | Buffer): string {
-  return createHash("sha256").update(value).digest("hex");
 }

@@ -1,7 +1,7 @@
 /** Finds the facts of a cluster in what the scripts `read-machine` and `containers describe` print. */
 import { posix } from "node:path";
 import { FORMAT, FORMAT_FILE } from "../../lib/contracts/format";
-import { parsed } from "../../client/terraform/parsed";
+import { parsed } from "../../lib/contracts/attempt";
 import {
   type Agent,
   archiveName,

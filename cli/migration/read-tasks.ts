@@ -1,10 +1,10 @@
 /** Reads the services and jobs in the launcher's folder of any earlier format. */
-import { createHash } from "node:crypto";
 import type { Amendment } from "../../lib/contracts/amendment-format";
 import { LABELS, type TaskInfo, type Variable } from "../../lib/contracts/definition-format";
+import { sha256 } from "../../lib/contracts/hash";
 import { isTag, type Pin, tagKey } from "../../lib/contracts/pin-format";
 import type { Scale } from "../../lib/contracts/scale-format";
-import { parsed } from "../../client/terraform/parsed";
+import { parsed } from "../../lib/contracts/attempt";
 import { imageIn, labelIn, variablesIn, OLD_LABELS } from "./definitions";
 import type { Completion, StoredTask } from "./facts";
 import { mentionedHosts } from "./mentioned-hosts";
@@ -143,8 +143,5 @@ function valueOf({ value, secret }: Variable): Buffer | string | undefined {
 
 function withoutSecret(variable: Variable): Variable {
   if (variable.secret?.type !== "VALUE") return variable;
-  const data = createHash("sha256")
-    .update(valueOf(variable) ?? "")
-    .digest("hex");
-  return { ...variable, secret: { type: "VALUE", value: { data } } };
+  return { ...variable, secret: { type: "VALUE", value: { data: sha256(valueOf(variable) ?? "") } } };
 }

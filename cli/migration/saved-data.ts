@@ -5,15 +5,8 @@ import type { Copy } from "./container-data";
 import { isWithin } from "./definitions";
 import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
 import { filledEntry, isFilled, taskEntry } from "./journal";
-import type { DeclaredTask, ProgramStack } from "./program";
-
-/** The part of an `OldCluster` that decides where the saved folders go. */
-interface Saving {
-  readonly facts: Facts;
-  readonly stacks: readonly ProgramStack[];
-  readonly journal: readonly string[];
-  readonly agents?: readonly string[];
-}
+import { type OldCluster } from "./plan";
+import type { DeclaredTask } from "./program";
 
 /** The saved folders that are in no volume yet. */
 export interface SavedData {
@@ -35,7 +28,7 @@ export function savedFolders({ containers }: Facts): Copy[] {
 
 /** @param wanted the copies that the program needs */
 export function savedData(
-  cluster: Saving,
+  cluster: OldCluster,
   declared: readonly DeclaredTask[],
   wanted: readonly Copy[],
 ): SavedData {
@@ -116,7 +109,7 @@ function lackOfRoom({ agents }: Facts, copies: readonly Copy[]): string[] {
   });
 }
 
-function smallDisks({ stacks }: Saving, copies: readonly Copy[]): string[] {
+function smallDisks({ stacks }: OldCluster, copies: readonly Copy[]): string[] {
   return stacks
     .flatMap(({ template }) => resourcesOf(template, "aws_ebs_volume"))
     .flatMap(({ args: { tags, size } }) => {

@@ -1,14 +1,14 @@
 /** The parts and the changed copies of a stack that the migration applies. */
 import { USER_DATA_TAG, userDataChecksum } from "../../lib/contracts/aws-tags";
 import { dependenciesOf, withDependents } from "../deploy/part/dependencies";
-import type { Change } from "../deploy/summary/changes";
-import { isOfTask, resourcesOf } from "../deploy/unfinished-moves";
+import { type Change, resourcesOf } from "../deploy/summary/changes";
 import { constructPaths } from "../../client/stacks/construct-paths";
 import { clusterSummaries } from "../../client/stacks/cluster-summary";
 import { metadataOf } from "../../client/stacks/resource-metadata";
 import { changeSteps, type Block, blocksOf, listOf, type Template } from "../../client/stacks/template";
 import { declaredUserData } from "../../client/stacks/user-data";
 import type { Plan } from "../../client/terraform/plan";
+import { isOfTask } from "../deploy/summary/tasks";
 import { imageIn } from "./definitions";
 import type { Pair } from "./differences";
 import type { ClusterPlan } from "./plan";
@@ -112,16 +112,13 @@ export function withoutRepeats(
   const runs = plans.flatMap((plan) => plan.finished.map(({ now }) => now.run));
   return changed(whole, (resources) => {
     for (const resource of resources) {
-      if (stopped.includes(resource.address)) keepStopped(resource);
+      if (stopped.includes(resource.address))
+        changeSteps(resource.block, ["start-service"], () => ({ staysStopped: true }));
       // A repository that is down must not hold up the migration.
       if (runs.includes(resource.address) || resource.metadata.checks !== undefined)
         Reflect.deleteProperty(resource.block ?? {}, "provisioner");
     }
   });
-}
-
-function keepStopped({ block }: Change): void {
-  changeSteps(block, ["start-service"], () => ({ staysStopped: true }));
 }
 
 function changed(whole: Template, change: (resources: readonly Change[]) => void): Template {

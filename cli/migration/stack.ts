@@ -4,15 +4,16 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { withPins } from "../../client/cluster/pins";
 import { keepingCopy } from "../../client/cluster/state-copy";
+import { writeWhole } from "../../client/system/write-whole";
 import { type ApplyOptions, applyPlan, confirm } from "../deploy/apply";
 import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
-import { resourcesOf } from "../deploy/unfinished-moves";
 import { print, progress } from "../../client/terminal/print";
 import type { Plan } from "../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import { resourcesOf } from "../deploy/summary/changes";
 import type { Pair } from "./differences";
-import { gatesOf, storedState, throughGates } from "./gate";
+import { gatesOf, throughGates } from "./gate";
 import { deletedBy, otherLines } from "./other-edits";
 import type { ClusterPlan, OldStack } from "./plan";
 import {
@@ -23,8 +24,7 @@ import {
   withRenewedMachines,
   withUnstarted,
 } from "./stack-parts";
-import { instancesIn } from "./state";
-import type { StackWork } from "./steps";
+import { instancesIn, storedState } from "./state";
 import { Builder } from "../../client/cluster/steps/builder";
 
 /** Properties for `Stack`. */
@@ -39,7 +39,8 @@ export interface StackProps {
   readonly hear: (line: string) => void;
 }
 
-export class Stack implements StackWork {
+/** The work with Terraform on one stack. */
+export class Stack {
   /** The stack with the plan that has started its tasks in this run. */
   public deployed?: PlannedStack;
   private readonly runner: StackRunner;
@@ -64,18 +65,16 @@ export class Stack implements StackWork {
     }
   }
 
-  /** A later run keeps the copy of the first. */
+  /** Keeps a copy of the state on this computer. A later run keeps the copy of the first. */
   public async saveState(): Promise<void> {
     const { name, state } = this.props.stack;
     const file = path.join(os.homedir(), ".cdktf-mesos/migrated-states", `${name}-${state.lineage}.tfstate`);
     if (fs.existsSync(file)) return;
-    await fs.promises.mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-    await fs.promises.writeFile(`${file}.part`, JSON.stringify(state), { mode: 0o600 });
-    await fs.promises.rename(`${file}.part`, file);
+    writeWhole(file, JSON.stringify(state), { mode: 0o600 });
     progress(`${name}: a copy of the old state is in ${file}; delete it once all works`);
   }
 
-  /** Unlike `-replace`, this outlasts an interrupted apply. */
+  /** Takes the scripts that have set up the retired parts out of the state, so that they run again. Unlike `-replace`, this outlasts an interrupted apply. */
   public async forget(plans: readonly ClusterPlan[]): Promise<void> {
     const { runner } = this;
     const state = await storedState(runner);
@@ -89,7 +88,11 @@ export class Stack implements StackWork {
     );
   }
 
-  /** AWS starts the machines of a new group with the new scripts. */
+  /**
+   * Deploys all but the tasks. AWS starts the machines of a new group with the new scripts.
+   *
+   * @param plans those of the clusters whose machines are retired
+   */
   public async setUp(plans: readonly ClusterPlan[]): Promise<void> {
     const { runner, signal } = this;
     const groups = resourcesOf(runner.template)
@@ -102,6 +105,7 @@ export class Stack implements StackWork {
     await this.apply(runner.planVariant(withRenewedMachines(runner.template, plans), scope, signal));
   }
 
+  /** Installs services without starting them. */
   public async install(plans: readonly ClusterPlan[], services: readonly Pair[]): Promise<void> {
     const { runner, signal } = this;
     const targets = services.map(({ now }) => now.address);
@@ -112,7 +116,7 @@ export class Stack implements StackWork {
     );
   }
 
-  /** A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
+  /** Deploys all, but starts no service that was stopped, and runs no job that has finished. A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
   public async deploy(plans: readonly ClusterPlan[]): Promise<void> {
     const { runner, signal } = this;
     const replaced = dataRecords(runner.template);

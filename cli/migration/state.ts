@@ -1,5 +1,5 @@
 /** Reads resources in a state of any format. */
-import type { StoredState } from "./gate";
+import { type StackRunner } from "../../client/terraform/stack-runner";
 
 /** An object of a resource. */
 export interface StoredInstance {
@@ -25,4 +25,25 @@ export function instancesOfType({ resources = [] }: StoredState, type: string): 
 /** An attribute of any type, which Terraform stores as an object with the value and its type. */
 export function valueIn({ attributes }: StoredInstance, name: string): unknown {
   return (attributes?.[name] as { value?: unknown } | null | undefined)?.value;
+}
+
+/** A state, as `terraform state pull` prints it. */
+export interface StoredState {
+  readonly lineage?: string;
+  readonly outputs?: Readonly<Record<string, unknown>>;
+  readonly resources?: readonly {
+    readonly module?: string;
+    readonly type: string;
+    readonly name: string;
+    readonly instances: readonly StoredInstance[];
+  }[];
+}
+
+/**
+ * Reads the state of a stack from its backend, without the providers.
+ *
+ * @throws TerraformFailure
+ */
+export async function storedState(runner: StackRunner): Promise<StoredState> {
+  return JSON.parse((await runner.read("state", "pull")).join("\n") || "{}") as StoredState;
 }

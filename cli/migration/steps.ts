@@ -2,61 +2,14 @@
  * The order of a migration. After an interruption, each step is taken again, unless the journal on the masters shows that a later one has
  * made that harmful.
  */
-import type { Copy } from "./container-data";
-import type { Pair } from "./differences";
-import type { Facts } from "./facts";
 import { filledEntry, isFilled, READY, stackEntry, taskEntry } from "./journal";
+import { type Machines } from "./machines";
 import type { ClusterPlan, OldStack } from "./plan";
 import { savedFolders } from "./saved-data";
+import { type Stack } from "./stack";
 
-/** The work on the machines of one cluster. */
-export interface MachineWork {
-  /** Gives the masters the facts, and an empty journal. */
-  storeFacts(facts: Facts): Promise<void>;
-  /** Adds entries to the journal. */
-  note(...steps: string[]): Promise<void>;
-  /** Notes `HALTED`, stops the launchers, and saves their folders. No task starts afterwards. */
-  stopLaunchers(plan: ClusterPlan): Promise<void>;
-  /** Ends all tasks, and copies folders out of their containers. */
-  endTasks(plan: ClusterPlan): Promise<void>;
-  /** Removes the old launchers and their definitions, and the old nodes. */
-  retire(plan: ClusterPlan): Promise<void>;
-  /** Puts a copy into its volume. */
-  fill(copy: Copy): Promise<void>;
-  /** Records that an installed service has run to its end. */
-  complete(plan: ClusterPlan, service: Pair): Promise<void>;
-  /** Records that these services are no one-time steps. */
-  markServers(plan: ClusterPlan, names: readonly string[]): Promise<void>;
-  /** Gives a deployed service its former number of replicas. */
-  scale(service: Pair): Promise<void>;
-  /**
-   * Deletes copies that are in their volumes.
-   *
-   * @param isLast whether no other project is left to migrate, so that the copies of the launchers' folders go too
-   */
-  cleanUp(plan: ClusterPlan, filled: readonly Copy[], isLast: boolean): Promise<void>;
-  /** Deletes the facts and the journal. */
-  dropJournal(): Promise<void>;
-}
-
-/** The work with Terraform on one stack. */
-export interface StackWork {
-  /** Keeps a copy of the state on this computer. */
-  saveState(): Promise<void>;
-  /** Takes the scripts that have set up the retired parts out of the state, so that they run again. */
-  forget(plans: readonly ClusterPlan[]): Promise<void>;
-  /**
-   * Deploys all but the tasks.
-   *
-   * @param plans those of the clusters whose machines are retired
-   */
-  setUp(plans: readonly ClusterPlan[]): Promise<void>;
-  /** Installs services without starting them. */
-  install(plans: readonly ClusterPlan[], services: readonly Pair[]): Promise<void>;
-  /** Deploys all, but starts no service that was stopped, and runs no job that has finished. */
-  deploy(plans: readonly ClusterPlan[]): Promise<void>;
-  recordFormat(): Promise<void>;
-}
+export type MachineWork = Omit<Machines, "lock">;
+export type StackWork = Omit<Stack, "deployed" | "tryBuilds">;
 
 /** A cluster under migration. */
 export interface MigratedCluster {
@@ -75,14 +28,10 @@ export async function migrateAll(
   clusters: readonly MigratedCluster[],
   stacks: readonly MigratedStack[],
 ): Promise<void> {
-  const all = clusters.map((cluster) => new Progress(cluster));
+  const all = clusters.map(({ plan, machines }) => new Progress(plan, machines));
   for (const { work } of stacks) await work.saveState();
   for (const cluster of all) if (cluster.needsRenewal) await stopCluster(cluster);
-  for (const stack of stacks)
-    await deployStack(
-      stack,
-      all.filter(({ plan }) => plan.stacks.includes(stack.stack)),
-    );
+  for (const stack of stacks) await deployStack(stack, all);
   // No later deploy comes back to a stack that has the present format, so all that matters is cleaned up before.
   for (const { plan, machines, journal } of all) {
     const filled = savedFolders(plan.facts).filter((copy) => isFilled(journal, copy));
@@ -103,7 +52,8 @@ async function stopCluster({ plan, machines }: Progress): Promise<void> {
   await machines.retire(plan);
 }
 
-async function deployStack({ stack, work }: MigratedStack, clusters: readonly Progress[]): Promise<void> {
+async function deployStack({ stack, work }: MigratedStack, all: readonly Progress[]): Promise<void> {
+  const clusters = all.filter(({ plan }) => plan.stacks.includes(stack));
   const plansOf = (some: readonly Progress[]) => some.map(({ plan }) => plan);
   const forgotten = stackEntry("forgotten", stack.state.lineage);
   const fresh = clusters.filter(({ journal, needsRenewal }) => needsRenewal || !journal.includes(forgotten));
@@ -145,13 +95,12 @@ async function restore(cluster: Progress, { stack, work }: MigratedStack): Promi
 
 /** A cluster with its growing journal. */
 class Progress implements MigratedCluster {
-  public readonly plan: ClusterPlan;
-  public readonly machines: MachineWork;
   public readonly journal: string[];
 
-  constructor({ plan, machines }: MigratedCluster) {
-    this.plan = plan;
-    this.machines = machines;
+  constructor(
+    public readonly plan: ClusterPlan,
+    public readonly machines: MachineWork,
+  ) {
     this.journal = [...plan.journal];
   }
 

@@ -1,23 +1,16 @@
 /** Finds the old clusters whose Mesos gets TLS, which is now the default on AWS. */
-import { uploadOf } from "../deploy/summary/changes";
-import { resourcesOf } from "../deploy/unfinished-moves";
-import type { Facts } from "./facts";
-import type { ProgramStack } from "./program";
-
-/** The parts of an old cluster that decide this. */
-interface OldCluster {
-  readonly name: string;
-  readonly renewal: string;
-  readonly facts: Facts;
-  readonly stacks: readonly ProgramStack[];
-}
+import { provisionersIn } from "../../client/stacks/template";
+import { resourcesOf } from "../deploy/summary/changes";
+import { type OldCluster } from "./plan";
 
 /** Whether the migration turns TLS on. */
 export function getsTls({ name, renewal, facts, stacks }: OldCluster): boolean {
   const joins = stacks
     .flatMap(({ template }) => resourcesOf(template))
-    .flatMap((one) => (one.cluster === name && uploadOf(one, "/join.env")) || []);
-  return renewal === "machines" && !facts.hasTls && joins.some((text) => text.includes("TLS_AUTHORITY_KEY="));
+    .flatMap((one) => (one.cluster === name ? provisionersIn(one.block, "file") : []))
+    .filter(({ destination }) => String(destination).endsWith("/join.env"));
+  const hasKey = joins.some(({ content }) => String(content).includes("TLS_AUTHORITY_KEY="));
+  return renewal === "machines" && !facts.hasTls && hasKey;
 }
 
 /** A refusal if some machines cannot follow. They keep their package of Mesos, so they would not join again. */

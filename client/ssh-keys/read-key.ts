@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
+import { attempt } from "../../lib/contracts/attempt";
 import { readPrivateKey } from "./private-key";
 
 /** No key is larger. */
@@ -44,7 +45,12 @@ export function readKey(file: string): Key | undefined {
     bytesIn(packed, /OPENSSHPRIVATEKEY-----([^-]+)/) ?? bytesIn(textOf(`${path}.pub`), PUBLIC_KEY);
   if (LOCKED.test(packed)) return { kind: "locked", path, known: half() };
   if (packed.includes("PRIVATEKEY-----"))
-    return { kind: "readable", path, text: cleaned(content), known: half() };
+    return {
+      kind: "readable",
+      path,
+      text: attempt(() => readPrivateKey(Buffer.from(content))),
+      known: half(),
+    };
   const known = bytesIn(content, PUBLIC_KEY);
   return known && { kind: "public", path, known };
 }
@@ -59,22 +65,9 @@ function bytesIn(text: string, pattern: RegExp): Buffer | undefined {
   return base64 === undefined ? undefined : Buffer.from(base64, "base64");
 }
 
-function cleaned(content: string): string | undefined {
-  try {
-    return readPrivateKey(Buffer.from(content, "latin1"));
-  } catch {
-    return undefined;
-  }
-}
-
 /** The text of a small, regular file in ASCII or UTF-16; empty for anything else. */
 export function textOf(path: string): string {
-  try {
-    const found = fs.statSync(path);
-    return found.isFile() && found.size <= MOST_BYTES
-      ? fs.readFileSync(path, "utf8").replaceAll("\0", "")
-      : "";
-  } catch {
-    return "";
-  }
+  const found = attempt(() => fs.statSync(path));
+  if (!found?.isFile() || found.size > MOST_BYTES) return "";
+  return attempt(() => fs.readFileSync(path, "utf8").replaceAll("\0", "")) ?? "";
 }

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 import { SIMULATED_VARIABLE } from "../../lib/contracts/simulated-shell";
 import { expandHome, type Key, PUBLIC_KEY, textOf } from "./read-key";
 
@@ -104,9 +105,7 @@ function filesLike(pattern: string): string[] {
       .replaceAll("?", ".")
       .replaceAll("*", ".*")}$`,
   );
-  try {
-    return fs.readdirSync(dir).flatMap((one) => (name.test(one) ? path.join(dir, one) : []));
-  } catch {
-    return [];
-  }
+  return (
+    attempt(() => fs.readdirSync(dir))?.flatMap((one) => (name.test(one) ? path.join(dir, one) : [])) ?? []
+  );
 }

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { readJson } from "../../lib/contracts/text-file";
 import type { Block, Template } from "./template";
 
 /** The place of a stack's states. */
@@ -77,12 +78,8 @@ export function localStateFiles(folder: string, backend: Backend): Map<string, s
 
 /** Reads a state file; undefined if only Terraform can, as for an encrypted one. */
 export function readStateFile(file: string): State | undefined {
-  try {
-    const state = JSON.parse(fs.readFileSync(file, "utf8")) as State;
-    return Array.isArray(state.resources) ? state : undefined;
-  } catch {
-    return undefined;
-  }
+  const state = readJson<State>(file);
+  return Array.isArray(state?.resources) ? state : undefined;
 }
 
 /** Type and id of each resource that a state manages. */

@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
+import { readJson } from "../../lib/contracts/text-file";
 
 /** A module to require before the CLI. It halves the processor time of each `cdktf` command. */
 export const LATE_MODULES = join(__dirname, "late-modules.js");
@@ -24,7 +26,7 @@ const PACKAGES = ["cdktf-cli", "cdktn-cli"];
  */
 export function cdktfCli(project: string): CdktfCli {
   for (const name of PACKAGES) {
-    const manifest = find(`${name}/package.json`, project);
+    const manifest = manifestOf(name, project);
     if (manifest === undefined) continue;
     const { bin = {} } = JSON.parse(readFileSync(manifest, "utf8")) as { bin?: Record<string, string> };
     const [[command, file] = ["cdktf", "bundle/bin/cdktf"]] = Object.entries(bin);
@@ -37,18 +39,10 @@ export function cdktfCli(project: string): CdktfCli {
 
 /** The version of a project's CLI, or else of its library; empty if npm has installed neither. */
 export function cdktfVersion(project: string): string {
-  const [manifest] = [...PACKAGES, "cdktf", "cdktn"].flatMap(
-    (name) => find(`${name}/package.json`, project) ?? [],
-  );
-  return manifest === undefined
-    ? ""
-    : (JSON.parse(readFileSync(manifest, "utf8")) as { version: string }).version;
+  const [manifest = ""] = [...PACKAGES, "cdktf", "cdktn"].flatMap((name) => manifestOf(name, project) ?? []);
+  return readJson<{ version: string }>(manifest)?.version ?? "";
 }
 
-function find(file: string, project: string): string | undefined {
-  try {
-    return require.resolve(file, { paths: [project] });
-  } catch {
-    return undefined;
-  }
+function manifestOf(name: string, project: string): string | undefined {
+  return attempt(() => require.resolve(`${name}/package.json`, { paths: [project] }));
 }

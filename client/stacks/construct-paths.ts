@@ -1,4 +1,4 @@
-import { allResourcesOf, type Template } from "./template";
+import { allResourcesOf, type Block, type Template } from "./template";
 
 /** Makes a function that adds the path of its construct to the first address in a line of Terraform's output, as cdktf does. */
 export function withConstructPaths(template: Template): (line: string) => string {
@@ -13,8 +13,13 @@ export function withConstructPaths(template: Template): (line: string) => string
 export function constructPaths(template: Template): Map<string, string> {
   return new Map(
     allResourcesOf(template).flatMap(({ address, args }) => {
-      const { path } = (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata ?? {};
+      const path = pathOf(args);
       return path === undefined ? [] : [[address, path.slice(path.indexOf("/") + 1)] as const];
     }),
   );
+}
+
+/** The path of a resource's construct. */
+export function pathOf(args: Block): string | undefined {
+  return (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path;
 }

@@ -4,10 +4,10 @@
  * `TF_DATA_DIR` may name one folder for all stacks. Terraform would then take the backend of one stack for the former backend of
  * the next, and offer to copy its state. So the first stack gets that folder, and each of the others a folder inside it.
  */
-import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { sha256 } from "../../lib/contracts/hash";
 import { textOrEmpty } from "../../lib/contracts/text-file";
 import { type Backend, backendOf } from "./backend";
 import { hasStack, readStacksAround } from "./stack-files";
@@ -25,7 +25,7 @@ export function dataFolder(folder: string, env = process.env): string {
   const named = namedFolder(stack, env);
   if (named.startsWith(`${stack}${path.sep}`) || !hasStack(stack)) return named;
   const real = fs.realpathSync(stack);
-  const id = createHash("sha256").update(real).digest("hex").slice(0, 8);
+  const id = sha256(real).slice(0, 8);
   const own = path.join(named, OURS, `${path.basename(stack)}-${id}`);
   return !fs.existsSync(own) && owns(real, named) ? named : own;
 }

@@ -9,6 +9,8 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { program } from "commander";
+import { attempt } from "../../lib/contracts/attempt";
+import { readJson } from "../../lib/contracts/text-file";
 import { progress } from "../terminal/print";
 
 /** A synth needs the folder for itself. Any number of commands may use the stacks, because Terraform locks their states. */
@@ -90,21 +92,13 @@ function hold(output: string, holder: Omit<Holder, "started">): () => void {
 function otherHolders(output: string): Holder[] {
   const files = fs.readdirSync(output).filter((name) => name.startsWith(PREFIX));
   return files.flatMap((name) => {
-    const holder = readHolder(path.join(output, name));
+    // A file that is still being written does not count: its process has yet to look for others.
+    const holder = readJson<Holder>(path.join(output, name));
     if (holder === undefined || holder.pid === process.pid) return [];
     if (holder.started !== undefined && startOf(holder.pid) === holder.started) return holder;
     fs.rmSync(path.join(output, name), { force: true });
     return [];
   });
-}
-
-/** A file that is still being written does not count: its process has yet to look for others. */
-function readHolder(file: string): Holder | undefined {
-  try {
-    return JSON.parse(fs.readFileSync(file, "utf8")) as Holder;
-  } catch {
-    return undefined;
-  }
 }
 
 /**
@@ -119,13 +113,7 @@ function startOf(pid: number): string | undefined {
       spawnSync("ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).stdout || undefined
     );
   }
-  try {
-    const [state, ...fields] = fs
-      .readFileSync(`/proc/${pid}/stat`, "utf8")
-      .replace(/^.*\) /s, "")
-      .split(" ");
-    return state === "Z" ? undefined : fields[18];
-  } catch {
-    return undefined;
-  }
+  const stat = attempt(() => fs.readFileSync(`/proc/${pid}/stat`, "utf8")) ?? "";
+  const [state, ...fields] = stat.replace(/^.*\) /s, "").split(" ");
+  return state === "Z" ? undefined : fields[18];
 }

@@ -5,6 +5,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
+import { writeWhole } from "../system/write-whole";
 import { type Backend, backendOf, localStateFiles, movedState } from "./backend";
 import { BACKEND_RECORD, dataFolder } from "./data-folder";
 import { manifestFile, readManifest } from "./manifest";
@@ -122,11 +123,7 @@ function record(project: string, name: string, dependencies: readonly string[]):
   const template = readStack(stackFolder(project, name));
   const { encryption } = template.terraform ?? {};
   const known: KnownStack = { name, dependencies, backend: backendOf(template), encryption };
-  const file = recordFile(project, name);
-  fs.mkdirSync(path.dirname(file), { recursive: true });
-  // in one step, because another command may be reading it
-  fs.writeFileSync(`${file}.${process.pid}`, JSON.stringify(known));
-  fs.renameSync(`${file}.${process.pid}`, file);
+  writeWhole(recordFile(project, name), JSON.stringify(known));
 }
 
 function recordsFolder(project: string): string {

@@ -1,5 +1,5 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
+import { readJson } from "../../lib/contracts/text-file";
 import { selectedWorkspace } from "./data-folder";
 import { readStack } from "./stack-files";
 
@@ -11,9 +11,5 @@ import { readStack } from "./stack-files";
 export function outputsInLocalState(folder: string, env = process.env): object | undefined {
   const file = readStack(folder).terraform?.backend?.local?.path;
   if (typeof file !== "string" || selectedWorkspace(folder, env) !== undefined) return undefined;
-  try {
-    return (JSON.parse(fs.readFileSync(path.resolve(folder, file), "utf8")) as { outputs?: object }).outputs;
-  } catch {
-    return undefined;
-  }
+  return readJson<{ outputs?: object }>(path.resolve(folder, file))?.outputs;
 }

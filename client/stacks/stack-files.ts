@@ -1,5 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
+import { writeWhole } from "../system/write-whole";
 import { readCdktfJson } from "./cdktf-json";
 import type { Template } from "./template";
 
@@ -59,9 +61,7 @@ export function readSynthesized<T>(file: string): T {
     const { message } = error as Error;
     throw new Error(
       `${file} must be a file from a synth (${message}); run this command in your project's folder, without --skip-synth`,
-      {
-        cause: error,
-      },
+      { cause: error },
     );
   }
 }
@@ -78,17 +78,11 @@ export function writeStacksAround(folder: string, stacks: ReadonlyMap<string, Te
   for (const [name, template] of stacks) {
     const file = path.join(path.dirname(folder), name, STACK_FILE);
     const text = JSON.stringify(template, undefined, 2);
-    if (text === fs.readFileSync(file, "utf8")) continue;
-    fs.writeFileSync(`${file}.new`, text);
-    fs.renameSync(`${file}.new`, file);
+    if (text !== fs.readFileSync(file, "utf8")) writeWhole(file, text);
   }
 }
 
 /** Reads a stack for a command that can do without it; empty if it is missing or damaged. */
 export function readStackOrNothing(folder: string): Template {
-  try {
-    return readStack(folder);
-  } catch {
-    return {};
-  }
+  return attempt(() => readStack(folder)) ?? {};
 }

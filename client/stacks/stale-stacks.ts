@@ -1,6 +1,7 @@
 /** Quick signs that the stacks of the last synth no longer lead to the state. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 import { backendOf, movedState } from "./backend";
 import { manifestFile } from "./manifest";
 import { outputFolder, readStack, stackFolder, stackNames } from "./stack-files";
@@ -39,11 +40,6 @@ export function wasEdited(project: string): boolean {
 
 /** None for a file, or for a folder that only another user can read. */
 function entriesOf(folder: string): string[] {
-  try {
-    return fs
-      .readdirSync(folder)
-      .flatMap((name) => (/^\.|^node_modules$/.test(name) ? [] : path.join(folder, name)));
-  } catch {
-    return [];
-  }
+  const names = attempt(() => fs.readdirSync(folder)) ?? [];
+  return names.flatMap((name) => (/^\.|^node_modules$/.test(name) ? [] : path.join(folder, name)));
 }

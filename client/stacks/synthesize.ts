@@ -67,12 +67,8 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
     if (written() === before) throw new Error(`the program has synthesized nothing; end it with app.synth()`);
     return [...(printed ? [printed] : []), ...acceptStacks(project)];
   };
-  return {
-    app,
-    options: { cwd: project, env, maxBuffer: 2 ** 28, encoding: "utf8" as const },
-    finish,
-    unlock,
-  };
+  const options = { cwd: project, env, maxBuffer: 2 ** 28, encoding: "utf8" as const };
+  return { app, options, finish, unlock };
 }
 
 /**

@@ -1,10 +1,7 @@
 import * as os from "node:os";
+import { attempt } from "../../lib/contracts/attempt";
 
 /** The user of a container may have no name. */
 export function userName(): string {
-  try {
-    return os.userInfo().username;
-  } catch {
-    return "somebody";
-  }
+  return attempt(() => os.userInfo().username) ?? "somebody";
 }

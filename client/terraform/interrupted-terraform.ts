@@ -3,6 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { attempt, succeeds } from "../../lib/contracts/attempt";
 import { progress } from "../terminal/print";
 
 /** File in a stack's folder with the process id of a Terraform that was interrupted and still runs. */
@@ -21,10 +22,11 @@ export function interruptOnAbort(child: ChildProcess, folder: string, signal: Ab
   const { pid } = child;
   if (pid === undefined) return;
   const file = path.join(folder, STOPPING);
+  // The process may just have ended, and the folder may be gone. Neither must keep Terraform from stopping in order.
   const interrupt = () => {
     // to its whole group, as a terminal does: Terraform would leave the children of its scripts running
-    unlessFailing(() => process.kill(-pid, "SIGINT"));
-    unlessFailing(() => fs.writeFileSync(file, String(pid)));
+    attempt(() => process.kill(-pid, "SIGINT"));
+    attempt(() => fs.writeFileSync(file, String(pid)));
     child.once("close", () => fs.rmSync(file, { force: true }));
   };
   signal.addEventListener("abort", interrupt);
@@ -57,20 +59,11 @@ export async function awaitStopped(folder: string, signal?: AbortSignal): Promis
 }
 
 function stoppingIn(folder: string): number | undefined {
-  const pid = Number(unlessFailing(() => fs.readFileSync(path.join(folder, STOPPING), "utf8")));
+  const pid = Number(attempt(() => fs.readFileSync(path.join(folder, STOPPING), "utf8")));
   return isAlive(pid) ? pid : undefined;
 }
 
 /** Whether this user has a process with that id. */
 export function isAlive(pid: number): boolean {
-  return pid > 0 && unlessFailing(() => process.kill(pid, 0)) === true;
-}
-
-/** The process may just have ended, and the file may be gone. Neither must keep Terraform from stopping in order. */
-function unlessFailing<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
+  return pid > 0 && succeeds(() => process.kill(pid, 0));
 }

@@ -1,3 +1,4 @@
+import { parsed } from "../../lib/contracts/attempt";
 import { RUNS_TASKS_TAG } from "../../lib/contracts/aws-tags";
 
 /** The parts that we read of the output of `terraform show -json PLAN`. */
@@ -84,21 +85,13 @@ export function tagOf({ tags_all, tags }: Values, name: string): string | undefi
  * @throws Error if the text is not a plan in JSON
  */
 export function readPlan(text: string): Plan {
-  const plan = parse(text);
-  if (typeof plan !== "object" || plan === null || !Array.isArray((plan as Plan).resource_changes)) {
+  const plan = parsed<Plan>(text);
+  if (plan === undefined || !Array.isArray(plan.resource_changes)) {
     throw new Error(
       "it must be a plan in JSON; create one with: terraform plan -out=FILE, then terraform show -json FILE",
     );
   }
   return plan;
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Whether applying a plan would change a resource, its address or an output. */
@@ -118,4 +111,15 @@ export function existingResources({ prior_state }: Plan): StateResource[] {
     ...child_modules.flatMap(below),
   ];
   return below(prior_state?.values?.root_module ?? {}).filter(({ mode }) => mode === "managed");
+}
+
+/** The outputs before or after a plan, as a state has them. */
+export function outputsOf({ output_changes = {} }: Plan = {}, side: "before" | "after") {
+  const known = Object.entries(output_changes).filter(([, change]) => change[side]);
+  return Object.fromEntries(known.map(([name, change]) => [name, { value: change[side] }]));
+}
+
+/** Whether a type of resource stands for scripts and checks. Nothing exists for those outside the state. */
+export function isStepType(type = ""): boolean {
+  return type === "null_resource" || type === "terraform_data";
 }

@@ -1,5 +1,7 @@
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
+import { shellWord } from "../../lib/contracts/shell-word";
+import { dataEnvironment } from "../stacks/data-folder";
 import { findOriginal, isOnPath } from "../terminal/find-program";
 import { withoutActionWrapper } from "./action-wrapper";
 
@@ -41,4 +43,16 @@ export function provideTerraform(): string | undefined {
   process.stderr.write(`terraform is not on PATH: using the private copy in ${folder}\n`);
   process.env.PATH = [process.env.PATH, folder].filter(Boolean).join(path.delimiter);
   return folder;
+}
+
+/** The start of a command line with which the user can run Terraform for the stack in a folder. */
+export function terraformIn(folder: string): string {
+  const variables = Object.entries(dataEnvironment(folder)).map(
+    ([name, value]) => `${name}=${shellWord(value)}`,
+  );
+  return [
+    ...variables,
+    shellWord(terraformProgram()),
+    `-chdir=${shellWord(path.relative(".", folder))}`,
+  ].join(" ");
 }

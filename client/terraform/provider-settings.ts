@@ -1,8 +1,7 @@
 /** Reads from a synthesized stack how the AWS provider of a resource logs in. */
 import { type Block, blocksOf, type Template } from "../stacks/template";
 import { warn } from "../terminal/print";
-import { variableValue } from "./stack-agent";
-import { variableArguments } from "./variables";
+import { variableArguments, variableValue } from "./variables";
 
 /** The settings of an AWS provider. Each is absent if the provider lacks it, or only Terraform can compute it. */
 export interface ProviderSettings {

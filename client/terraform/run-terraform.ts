@@ -113,3 +113,8 @@ export function jsonIn<T>(output: readonly string[]): T {
     );
   }
 }
+
+/** Whether a plan has failed because it reads a state or an output of another stack. */
+export function lacksRemoteState(error: unknown): boolean {
+  return error instanceof TerraformFailure && /remote[_ ]state/.test(error.message);
+}

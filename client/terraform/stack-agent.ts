@@ -1,7 +1,7 @@
 /** Gives Terraform the SSH keys that it cannot read itself. */
 import { startRelay } from "../ssh-keys/agent-relay";
 import { holdKey, notHeld, type Prompt } from "../ssh-keys/hold-key";
-import { needsAgent, readKey, textOf } from "../ssh-keys/read-key";
+import { needsAgent, readKey } from "../ssh-keys/read-key";
 import {
   type HeldKey,
   ignoresAgents,
@@ -11,6 +11,7 @@ import {
 } from "../ssh-keys/user-agents";
 import { metadataOf } from "../stacks/resource-metadata";
 import type { Template } from "../stacks/template";
+import { variableValue } from "./variables";
 
 /** A run of Terraform that may log in to machines. */
 export interface AgentOptions {
@@ -58,20 +59,4 @@ export function keyFilesOf(template: Template, args: readonly string[]): string[
     ),
   );
   return [...new Set(files)];
-}
-
-/** The text or number in a variable: from the last argument that sets it, or else the environment or its default. */
-export function variableValue(
-  name: string,
-  { variable }: Template,
-  args: readonly string[],
-): string | undefined {
-  const assignment = new RegExp(`(?:^|[{,])\\s*"?${name}"?\\s*[=:]\\s*(?:"([^"]*)"|(\\d+))`, "m");
-  const given = args.flatMap((arg, index) => {
-    const [, option, value = args[index + 1] ?? ""] = /^-(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
-    if (option === "var-file") return assignment.exec(textOf(value))?.slice(1).join("") ?? [];
-    return option === "var" && value.startsWith(`${name}=`) ? value.slice(name.length + 1) : [];
-  });
-  const value = given.at(-1) ?? process.env[`TF_VAR_${name}`] ?? variable?.[name]?.default;
-  return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
 }

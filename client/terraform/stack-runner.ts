@@ -13,7 +13,7 @@ import { allResourcesOf, stepInput, type Template } from "../stacks/template";
 import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
-import { terraformIn } from "./command-text";
+import { terraformIn } from "./provide-terraform";
 import { decomposedSecrets, refuseChangedSecrets } from "./exact-secrets";
 import { hasChanges, type Plan } from "./plan";
 import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
@@ -58,6 +58,8 @@ export interface PlannedStack {
   /** Terraform's own account of the plan, with its warnings. */
   readonly lines: readonly string[];
 }
+
+type StackRun = Omit<RunOptions, "folder">;
 
 /** Exit code of `plan -detailed-exitcode` if something would change. */
 const CHANGES = 2;
@@ -210,15 +212,8 @@ export class StackRunner {
    */
   public async requireSavedPlans(signal: AbortSignal): Promise<void> {
     if (this.template.terraform?.backend?.remote === undefined) return;
-    const args = [
-      "plan",
-      ...PLAIN,
-      `-out=${this.planFile}`,
-      "-refresh=false",
-      "-lock=false",
-      "-target=terraform_data.none",
-    ];
-    const run = await this.runAfterInit(args, signal);
+    const nothing = ["-refresh=false", "-lock=false", "-target=terraform_data.none"];
+    const run = await this.runAfterInit(["plan", ...PLAIN, `-out=${this.planFile}`, ...nothing], signal);
     if (UNSAVED_PLAN.test(run.errors.join(" "))) throw new TerraformFailure(this.name, "plan", run);
   }
 
@@ -294,10 +289,7 @@ export class StackRunner {
    *
    * @throws TerraformFailure, also after an interrupt; Error if another synth has changed the stack
    */
-  public async apply(
-    { resource_changes: changes = [] }: Plan,
-    options: Omit<RunOptions, "folder">,
-  ): Promise<void> {
+  public async apply({ resource_changes: changes = [] }: Plan, options: StackRun): Promise<void> {
     this.snapshot.requireUnchanged();
     const scripts = changes.filter(
       ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
@@ -321,7 +313,7 @@ export class StackRunner {
     return path.join(this.planFolder, this.name);
   }
 
-  private start(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
+  private start(args: readonly string[], options: StackRun): Promise<TerraformRun> {
     const { folder, variantFolder } = this;
     // The files that `init` writes must outlast the copy.
     const chdir = variantFolder === undefined || args[0] === "init" ? [] : [`-chdir=${variantFolder}`];
@@ -368,7 +360,7 @@ export class StackRunner {
     ];
   }
 
-  private async run(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
+  private async run(args: readonly string[], options: StackRun): Promise<TerraformRun> {
     const run = await this.start(args, options);
     if (run.code !== 0) throw new TerraformFailure(this.name, args[0] ?? "", run);
     return run;

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isatty } from "node:tty";
+import { attempt } from "../../lib/contracts/attempt";
 import type { Prompt } from "../ssh-keys/hold-key";
 import { stacksInManifest } from "../stacks/manifest";
 import { readStackOrNothing } from "../stacks/stack-files";
@@ -99,20 +100,12 @@ function promptOn(device: string, signal: AbortSignal): Prompt | undefined {
 
 /** Whether cdktf can work on only one stack at a time. Otherwise its question about another stack could take the passphrase as an answer. */
 function runsAlone(): boolean {
-  try {
-    const stacks = stacksInManifest("../../manifest.json");
-    return stacks.every(({ name }, index) => stacks[index + 1]?.dependencies.includes(name) ?? true);
-  } catch {
-    return false;
-  }
+  const stacks = attempt(() => stacksInManifest("../../manifest.json"));
+  return stacks?.every(({ name }, index) => stacks[index + 1]?.dependencies.includes(name) ?? true) ?? false;
 }
 
 /** Makes a function that prints a line on a terminal, if it exists, even after cdktf has exited. */
 function printerOn(device: string): (text: string) => void {
-  try {
-    const terminal = fs.openSync(device, fs.constants.O_WRONLY | fs.constants.O_NOCTTY);
-    return (text) => fs.write(terminal, `\r\n${text}\r\n`, () => undefined);
-  } catch {
-    return () => undefined;
-  }
+  const terminal = attempt(() => fs.openSync(device, fs.constants.O_WRONLY | fs.constants.O_NOCTTY));
+  return (text) => terminal !== undefined && fs.write(terminal, `\r\n${text}\r\n`, () => undefined);
 }

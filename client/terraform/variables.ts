@@ -1,7 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Template } from "../stacks/template";
-import { variableFiles } from "../stacks/variable-files";
+import { isStray } from "../../lib/contracts/stray-files";
+import { textOf } from "../ssh-keys/read-key";
+import { type Template } from "../stacks/template";
 
 /** Values for Terraform's variables from the command line. */
 export interface VariableOptions {
@@ -48,4 +49,39 @@ export function variableArguments(
 
 function nameOf(text: string): string {
   return text.slice(0, text.indexOf("="));
+}
+
+/** Names of the files with variables that `cdktf` gives Terraform by itself, in its order. */
+const NAMES = [
+  /^terraform\.tfvars$/,
+  /^terraform\.tfvars\.json$/,
+  /\.auto\.tfvars$/,
+  /\.auto\.tfvars\.json$/,
+];
+
+/** Absolute paths of these files in a project. Terraform does not find them, because it runs in the folder of a stack. */
+export function variableFiles(project: string): string[] {
+  const files = fs
+    .readdirSync(project)
+    .filter((name) => !isStray(name))
+    .sort();
+  return NAMES.flatMap((name) => files.filter((file) => name.test(file))).map((file) =>
+    path.resolve(project, file),
+  );
+}
+
+/** The text or number in a variable: from the last argument that sets it, or else the environment or its default. */
+export function variableValue(
+  name: string,
+  { variable }: Template,
+  args: readonly string[],
+): string | undefined {
+  const assignment = new RegExp(`(?:^|[{,])\\s*"?${name}"?\\s*[=:]\\s*(?:"([^"]*)"|(\\d+))`, "m");
+  const given = args.flatMap((arg, index) => {
+    const [, option, value = args[index + 1] ?? ""] = /^-(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (option === "var-file") return assignment.exec(textOf(value))?.slice(1).join("") ?? [];
+    return option === "var" && value.startsWith(`${name}=`) ? value.slice(name.length + 1) : [];
+  });
+  const value = given.at(-1) ?? process.env[`TF_VAR_${name}`] ?? variable?.[name]?.default;
+  return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
 }

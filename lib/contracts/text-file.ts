@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "fs";
+import { attempt } from "./attempt";
 
 /** The text of a file that Windows may have saved with a byte-order mark, or in UTF-16. If `fatal`, other encodings throw. */
 export function decodeText(bytes: Buffer, fatal = false): string {
@@ -26,4 +27,9 @@ export function readText(file: string | number): string {
 /** The text of a file in UTF-8; empty if it is missing. */
 export function textOrEmpty(file: string): string {
   return existsSync(file) ? readFileSync(file, "utf8") : "";
+}
+
+/** The value in a file; undefined if that cannot be read, or is no JSON. */
+export function readJson<T>(file: string): T | undefined {
+  return attempt(() => JSON.parse(readFileSync(file, "utf8")) as T);
 }

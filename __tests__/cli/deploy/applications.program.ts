@@ -1,4 +1,5 @@
 /** A deploy of one of two Compose applications. The real Terraform plans and applies it, without the scripts. */
+import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import { inputsIn } from "../../support/step-inputs";
 import { TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
@@ -8,7 +9,6 @@ import type { Session } from "../../../cli/deploy/session";
 import { summarize } from "../../../cli/deploy/summary";
 import type { Declarations } from "../../../cli/deploy/summary/declarations";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
-import { resourcesOf } from "../../../cli/deploy/unfinished-moves";
 import { readStack } from "../../../client/stacks/stack-files";
 import { type Template, allStepsOf } from "../../../client/stacks/template";
 import type { PlannedStack, PlanScope, StackRunner } from "../../../client/terraform/stack-runner";

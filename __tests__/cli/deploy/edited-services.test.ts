@@ -1,4 +1,4 @@
-import { editedServices } from "../../../cli/deploy/machines/edited-services";
+import { editedServices } from "../../../cli/deploy/machines/other-edits";
 import { addressIn, sampleStack } from "./progress/sample-stack";
 
 const template = sampleStack();

@@ -1,4 +1,5 @@
 import type { TerraformStack } from "cdktf";
+import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import { readPage } from "../../../development/package/project";
 import { readServices } from "../../../machines/launcher/model/declared";
 import {
@@ -19,7 +20,6 @@ import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { JobRoom } from "../../../cli/deploy/job-room";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
-import { resourcesOf } from "../../../cli/deploy/unfinished-moves";
 import type { Template } from "../../../client/stacks/template";
 import { progress } from "../../../client/terminal/print";
 import { writeProject } from "../../compose/projects";

@@ -3,9 +3,8 @@ import type { StepName } from "../../../lib/contracts/step-inputs";
 import { dependenciesOf, withNeeds } from "../../../cli/deploy/part/dependencies";
 import { addLastSteps } from "../../../cli/deploy/part/last-steps";
 import { stackPart, withAwaited } from "../../../cli/deploy/part/stack-part";
-import type { Change } from "../../../cli/deploy/summary/changes";
+import { type Change, resourcesOf } from "../../../cli/deploy/summary/changes";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
-import { resourcesOf } from "../../../cli/deploy/unfinished-moves";
 import { stepInput, type Template } from "../../../client/stacks/template";
 import { declare } from "../../compose/application";
 

@@ -8,12 +8,13 @@ import { blockOf, dependenciesOf, withNeeds } from "../../../cli/deploy/part/dep
 import { withAwaited } from "../../../cli/deploy/part/stack-part";
 import { repairedResources } from "../../../cli/deploy/plan-stack";
 import { summarize } from "../../../cli/deploy/summary";
-import { changesOf, uploadOf } from "../../../cli/deploy/summary/changes";
+import { changesOf } from "../../../cli/deploy/summary/changes";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
 import type { Template } from "../../../client/stacks/template";
 import type { PlanScope, StackRunner } from "../../../client/terraform/stack-runner";
 import { importedCluster } from "../../support/stacks";
 import { planOf, synthesized } from "./summary/plans";
+import { uploadOf } from "./summary/test-master";
 
 function shop({
   web = 1,

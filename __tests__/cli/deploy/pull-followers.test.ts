@@ -1,9 +1,9 @@
+import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import { MesosJob, MesosTask } from "../../../lib";
 import { declaredReplicas } from "../../../client/cluster/replicas";
 import { restartReplicas } from "../../../client/cluster/restart-replicas";
 import { followersOf, followingJobs, restartFollowers } from "../../../cli/deploy/pull/followers";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
-import { resourcesOf } from "../../../cli/deploy/unfinished-moves";
 import { progress } from "../../../client/terminal/print";
 import { importedCluster } from "../../support/stacks";
 import { synthesized } from "./summary/plans";

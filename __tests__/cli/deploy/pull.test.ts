@@ -1,3 +1,4 @@
+import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import type { Found } from "../../../lib/contracts/image-manifest";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
@@ -6,7 +7,6 @@ import { chooseImages } from "../../../client/cluster/tag-versions";
 import { newDigests, taggedTasks } from "../../../cli/deploy/pull/new-digests";
 import { manifestUrl } from "../../../cli/deploy/pull/registries";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
-import { resourcesOf } from "../../../cli/deploy/unfinished-moves";
 import { importedCluster } from "../../support/stacks";
 import { itemsOf, planOf, synthesized } from "./summary/plans";
 import { TestMaster } from "./summary/test-master";

@@ -1,4 +1,4 @@
-import { stateMove } from "../../../cli/deploy/state-move-rule";
+import { stateMove } from "../../../cli/deploy/move-states";
 import type { State } from "../../../client/stacks/backend";
 
 const state = (lineage: string, serial: number, ...ids: string[]): State => ({

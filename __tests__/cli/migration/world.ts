@@ -1,6 +1,6 @@
 /** A model of what the steps of a migration do to a cluster. Each step fails the test if it would lose something at that time. */
-import { stepInput } from "../../../client/stacks/template";
-import { resourcesOf } from "../../../cli/deploy/unfinished-moves";
+import { resourcesOf } from "../../../cli/deploy/summary/changes";
+import { type Block, stepInput, type Template } from "../../../client/stacks/template";
 import { archiveName, MIGRATION_FOLDER } from "../../../cli/migration/facts";
 import type { OldStack } from "../../../cli/migration/plan";
 import { planSurveyed } from "../../../cli/migration/plan-surveyed";
@@ -9,7 +9,6 @@ import { readFacts, type Survey } from "../../../cli/migration/read-facts";
 import { type Files, launcherRoot } from "../../../cli/migration/read-tasks";
 import { withoutRepeats } from "../../../cli/migration/stack-parts";
 import { type MachineWork, migrateAll, type StackWork } from "../../../cli/migration/steps";
-import type { Block, Template } from "../../../client/stacks/template";
 import { measure, type Upgraded } from "./recorded";
 
 /** The end of a process that was killed. */

@@ -6,15 +6,14 @@ import { type ClusterOutput, ownOutputs } from "../../../client/cluster/outputs/
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { withValues } from "../../../client/cluster/state-copy/declared-clusters";
 import { declaredUploads } from "../../../client/cluster/volumes/uploads";
+import { resourcesOf } from "../../deploy/summary/changes";
 import { isHostRemoval } from "../../deploy/summary/hosts";
-import { resourcesOf } from "../../deploy/unfinished-moves";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import { readManifest } from "../../../client/stacks/manifest";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
 import type { Template } from "../../../client/stacks/template";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { variableValue } from "../../../client/terraform/stack-agent";
-import { variableArguments } from "../../../client/terraform/variables";
+import { variableArguments, variableValue } from "../../../client/terraform/variables";
 import type { RecoverOptions } from "./options";
 
 /** A cluster of hosts in a program. */

@@ -7,9 +7,15 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { declaredUploads } from "../../../client/cluster/volumes/uploads";
-import { type Change, changesOf, inputOf, isDeleted, type Texts } from "../../deploy/summary/changes";
+import {
+  type Change,
+  changesOf,
+  inputOf,
+  isDeleted,
+  resourcesOf,
+  type Texts,
+} from "../../deploy/summary/changes";
 import { type Task, tasksOf } from "../../deploy/summary/tasks";
-import { resourcesOf } from "../../deploy/unfinished-moves";
 import { referenceOf, stepsIn, type Template } from "../../../client/stacks/template";
 import type { StateResource } from "../../../client/terraform/plan";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";

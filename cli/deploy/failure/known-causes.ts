@@ -1,6 +1,6 @@
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../../client/terraform/backend-errors";
-import { terraformIn } from "../../../client/terraform/command-text";
+import { terraformIn } from "../../../client/terraform/provide-terraform";
 import type { Diagnostic } from "../../../client/terraform/diagnostics";
 import { Roles } from "../progress/roles";
 import type { Cause, FailedCommand } from "./cause";

@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { writeWhole } from "../../../client/system/write-whole";
 import { HAND_OVER_FOLDER, type HandOver } from "../../../lib/contracts/hand-over-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
@@ -57,16 +58,9 @@ export async function saveRecords(
     ...(earlier !== undefined && hasNewMasters(cluster, earlier) ? earlier.records : []),
     ...last.map((one) => ({ ...one, pausedAt: stops.get(one.name) })),
   ];
-  const saved: Saved = {
-    project: fs.realpathSync(project),
-    masters: idsOf(cluster),
-    savedAt: Date.now(),
-    records,
-  };
-  const file = savedFile(cluster);
-  fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-  fs.writeFileSync(`${file}.new`, JSON.stringify(saved), { mode: 0o600, flush: true });
-  fs.renameSync(`${file}.new`, file);
+  const own = { project: fs.realpathSync(project), masters: idsOf(cluster) };
+  const saved: Saved = { ...own, savedAt: Date.now(), records };
+  writeWhole(savedFile(cluster), JSON.stringify(saved), { mode: 0o600, flush: true });
 }
 
 /**

@@ -1,6 +1,5 @@
-import { isOfTask, resourcesOf } from "../unfinished-moves";
+import { resourcesOf } from "../summary/changes";
 import { masterLosses } from "../../inspect/plan-guard";
-import type { Template } from "../../../client/stacks/template";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { targetsBeside, targetsBesideAgentCheck } from "../../../client/terraform/agent-check";
 import type { Plan } from "../../../client/terraform/plan";
@@ -25,8 +24,8 @@ import { type OutdatedGroup, outdatedGroups } from "../../../client/cluster/mach
 import { print } from "../../../client/terminal/print";
 import { refuseLostData } from "../kept-data";
 import { askAgents, askMasters, summarize } from "../summary";
-import { editedServices } from "./edited-services";
-import { type EditOptions, effectLines, refuseEdits } from "./other-edits";
+import { isOfTask } from "../summary/tasks";
+import { editedServices, type EditOptions, effectLines, refuseEdits } from "./other-edits";
 
 /** A stack with machines, and those that differ from what it declares. */
 export class MachineStack {
@@ -50,16 +49,11 @@ export class MachineStack {
         outdatedMachines(plan, cluster.name),
         outdatedGroups(plan, runner.template),
       ];
-      const forAgents = targetsBesideAgentCheck(plan, runner.template);
-      return new MachineStack(
-        runner,
-        machines,
-        groups,
-        onlyMasters,
+      const [targets, forAgents] = [
         targetsBesideSubnets(plan),
-        forAgents,
-        edits,
-      );
+        targetsBesideAgentCheck(plan, runner.template),
+      ];
+      return new MachineStack(runner, machines, groups, onlyMasters, targets, forAgents, edits);
     });
   }
 
@@ -104,16 +98,14 @@ export class MachineStack {
     if (machines.some(isMaster)) {
       const first = await runner.withPlan({ targets, replaced: addresses }, async (planned) => {
         await checkPlan(planned, this.edits, addresses);
-        return targetsBeside(taskResources(runner.template), planned.plan ?? {}, runner.template);
+        const tasks = resourcesOf(runner.template).flatMap((one) => (isOfTask(one) ? one.address : []));
+        return targetsBeside(tasks, planned.plan ?? {}, runner.template);
       });
       this.lacksTasks = first.length > 0;
       if (this.lacksTasks) targets = first;
     }
-    await applyKeepingMachines(
-      runner,
-      { targets, replaced: addresses },
-      { except: addresses, before, edits: this.edits },
-    );
+    const options = { except: addresses, before, edits: this.edits };
+    await applyKeepingMachines(runner, { targets, replaced: addresses }, options);
   }
 
   /** Deploys the tasks that `replace` has left out, if any. For `kept`, see `ApplyOptions`. */
@@ -206,11 +198,4 @@ function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
       `the stack would also remove these volumes: ${removed.join(", ")}; declare them again, or deploy first`,
     );
   }
-}
-
-/** Addresses of the resources that start services, install or run jobs, or upload files to volumes. */
-function taskResources(template: Template): string[] {
-  return resourcesOf(template)
-    .filter(isOfTask)
-    .map(({ address }) => address);
 }

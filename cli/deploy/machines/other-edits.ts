@@ -1,7 +1,8 @@
 /** A plan of `renew`, `replace` or `move-data` also has the user's undeployed edits, and these commands do not ask. */
+import { isStepType } from "../../../client/terraform/plan";
 import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { COMMAND } from "../../../client/terminal/command-name";
-import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import { type PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Summary, summaryLines } from "../summary";
 import { type Change, changesOf, type Texts, triggersOf } from "../summary/changes";
 import { withMasters } from "../summary/comparison";
@@ -9,7 +10,7 @@ import { storedData } from "../summary/data";
 import type { Answers } from "../summary/declarations";
 import { isWiped, machinesOf } from "../summary/machines";
 import { nameList } from "../summary/name-list";
-import { hasOtherSpec, isInstalled, type Job, type Tasks, tasksOf } from "../summary/tasks";
+import { hasOtherSpec, isInstalled, type Job, stoppedBy, type Tasks, tasksOf } from "../summary/tasks";
 import { volumesOf } from "../summary/volumes";
 import { refuseEndedRollbacks } from "./rollbacks";
 
@@ -22,8 +23,6 @@ export interface EditOptions {
   /** Whether the command carries over the data that Compose services would lose. */
   readonly movesData?: boolean;
 }
-
-const STEP = /^(?:null_resource|terraform_data)$/;
 
 /** Resources without data, which may go with a machine or a zone. Instances and disks have checks of their own. */
 const INFRASTRUCTURE =
@@ -58,7 +57,7 @@ export function refuseEdits(
     ...tasks.leaving,
     ...machines.filter((one) => isWiped(one) && !one.addresses.some((at) => /\baws_instance\./.test(at))),
     ...rest.filter(
-      ({ action, type }) => action === "destroy" && !STEP.test(type) && !INFRASTRUCTURE.test(type),
+      ({ action, type }) => action === "destroy" && !isStepType(type) && !INFRASTRUCTURE.test(type),
     ),
   ];
   if (edited.length === 0) return;
@@ -110,7 +109,7 @@ export function effectLines(stack: string, summary: Summary, kept: readonly stri
     jobs: summary.jobs.filter(changes),
     images: summary.images.filter(changes),
     uploads: summary.uploads.filter(changes),
-    others: summary.others.filter(({ type }) => !STEP.test(type)),
+    others: summary.others.filter(({ type }) => !isStepType(type)),
     data: [],
     cost: null,
     outputsChange: false,
@@ -118,4 +117,13 @@ export function effectLines(stack: string, summary: Summary, kept: readonly stri
     notes: [],
   }).slice(1);
   return lines.length === 0 ? [] : [`this step also changes in ${stack}:`, ...lines];
+}
+
+/** Names of the live services and jobs that a plan removes, and of the services to which it gives another spec. */
+export function editedServices({ template, plan = {} }: Pick<PlannedStack, "template" | "plan">): string[] {
+  return changesOf(plan, template).flatMap((change) => {
+    const { action, metadata } = change;
+    if (action === "destroy") return stoppedBy(change) ?? [];
+    return action === "replace" && metadata.installs && hasOtherSpec(change) ? metadata.installs.name : [];
+  });
 }

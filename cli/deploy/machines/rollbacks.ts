@@ -17,8 +17,8 @@ export function refuseEndedRollbacks(
   answers: Answers,
   consent?: string,
 ): void {
-  const { services, jobs } = tasksOf(changesOf(plan, template), answers);
-  const ended = [...services, ...jobs]
+  const { all } = tasksOf(changesOf(plan, template), answers);
+  const ended = all
     .filter(isInstalled)
     .filter(({ name, resource }) => isRolledBack(answers.get(resource.cluster)?.get(name)));
   if (ended.length === 0) return;

@@ -24,9 +24,8 @@ export function removalsOf(
   const leaving = tasks.leaving.filter((one) =>
     isNamed(answers.get(one.teardown.cluster)?.get(one.name) ?? one),
   );
-  const all = [...tasks.services, ...tasks.jobs];
-  const own = all.filter(isNamed);
-  const others = all.filter((task) => !own.includes(task));
+  const own = tasks.all.filter(isNamed);
+  const others = tasks.all.filter((task) => !own.includes(task));
   const isOwn = (orphan: Change): boolean => {
     const lead = closeness(orphan, own) - closeness(orphan, others);
     return lead > 0 || (lead === 0 && leaving.length > 0);

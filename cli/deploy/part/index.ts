@@ -42,11 +42,10 @@ export async function planUnstarted(
 ): Promise<DeployPlan> {
   const { planned, changes, tasks } = whole;
   if (planned.plan === undefined) return planned;
-  const all = [...tasks.services, ...tasks.jobs];
   const onlyCreates = changes.every(({ action = "create" }) => action === "create");
-  if (all.length === 0 && onlyCreates) return planned;
+  if (tasks.all.length === 0 && onlyCreates) return planned;
   const answers = await askMasters(planned);
-  const live = all.filter((one) => !isIdle(one, tasks, answers));
+  const live = tasks.all.filter((one) => !isIdle(one, tasks, answers));
   const included = whole.included
     .filter((one) => !live.includes(one))
     .map((one) => ({ ...one, run: undefined }));
@@ -89,7 +88,7 @@ export async function planPart(
     leaving,
     starts,
   );
-  const harm = harmOf(summary, [...tasks.services, ...tasks.jobs], new Set(targets));
+  const harm = harmOf(summary, tasks.all, new Set(targets));
   if (harm !== undefined) throw refusal(whole, harm);
   const last = starts ? addLastSteps({ template, targets }, changes, included, replaced) : [];
   const scope = {
@@ -109,7 +108,7 @@ export async function planPart(
       ? names
       : [plural(rest.length, "other resource")];
   const access = part.plan === undefined ? [] : summary.access.filter(isOwn);
-  const staysOpen = names.length > 0 && access.some(({ detail }) => detail.includes("removes"));
+  const staysOpen = names.length > 0 && access.some(({ removes }) => removes);
   return {
     ...part,
     plan: part.plan && withAllOutputs(part.plan, planned.plan),

@@ -1,8 +1,7 @@
 /** A Compose service may leave the wait for its health to the last step of its application, which a part of a stack may lack. */
 import { type Block, changeSteps, stepInput } from "../../../client/stacks/template";
-import { type Change, isTainted } from "../summary/changes";
+import { type Change, isTainted, resourcesOf } from "../summary/changes";
 import { isInstalled, type Job } from "../summary/tasks";
-import { resourcesOf } from "../unfinished-moves";
 import type { StackPart } from "./stack-part";
 
 /**

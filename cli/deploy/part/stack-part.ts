@@ -4,9 +4,9 @@
  * Terraform's `-target` alone would take too much: the services that these start after, the images and links of all, and the end of each
  * service that has left the code. So the plan is made from a copy of the stack without those.
  */
-import { createHash } from "node:crypto";
 import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
 import { DEPLOY_ID, PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
+import { sha256 } from "../../../lib/contracts/hash";
 import type { BuiltImage, RelatedTasks } from "../../../lib/contracts/resource-metadata";
 import { metadataOf } from "../../../client/stacks/resource-metadata";
 import {
@@ -35,8 +35,7 @@ const resourcesOfTask = ({ resource, version, run, check }: Job): string[] =>
  * `restartWith`, and those that they start after if these are not deployed yet, or only with `--no-start`.
  */
 export function withAwaited(tasks: Tasks, named: readonly Job[]): Job[] {
-  const all: Job[] = [...tasks.services, ...tasks.jobs];
-  const byAddress = new Map(all.map((task) => [(task.run ?? task.resource).address, task]));
+  const byAddress = new Map(tasks.all.map((task) => [(task.run ?? task.resource).address, task]));
   const included = new Set(named);
   // The loop also visits what it adds.
   for (const { resource, spec } of included)
@@ -81,9 +80,7 @@ export function stackPart(
   const own = new Set(
     included.flatMap((task) => resourcesOfTask(starts ? task : { ...task, check: undefined })),
   );
-  const others = new Set(
-    [...tasks.services, ...tasks.jobs].flatMap(resourcesOfTask).filter((one) => !own.has(one)),
-  );
+  const others = new Set(tasks.all.flatMap(resourcesOfTask).filter((one) => !own.has(one)));
   const template = JSON.parse(JSON.stringify(whole)) as Template;
   const metadata = metadataOf(template);
   const blocks = new Map(
@@ -150,13 +147,8 @@ function scopeOf(
   const left = changes.filter(
     (one) => one.action !== undefined && !needed.has(blockOf(one.address)) && !comesAlong(one),
   );
-  return {
-    needed,
-    held: withDependents(
-      dependencies,
-      left.map(({ address }) => blockOf(address)),
-    ),
-  };
+  const blocks = left.map(({ address }) => blockOf(address));
+  return { needed, held: withDependents(dependencies, blocks) };
 }
 
 /** Terraform leaves out an output that reads no target, such as the addresses of hosts of your own. Commands need ours. */
@@ -193,9 +185,7 @@ function limitAmendments(block: Block, change: Change, names: readonly string[])
     const content = `${String(file.content).split("\n").filter(concerns).join("\n")}\n`;
     Object.assign(file, { content });
     if (changedTriggers(change).includes("amendments") || isTainted(change))
-      Object.assign(block.triggers as Block, {
-        amendments: `part-${createHash("sha256").update(content).digest("hex")}`,
-      });
+      Object.assign(block.triggers as Block, { amendments: `part-${sha256(content)}` });
   }
 }
 
@@ -220,7 +210,5 @@ function limitAliases(block: Block, included: readonly Job[]): void {
   );
   const aliases = Object.fromEntries(own);
   changeSteps(block, ["declare-aliases"], () => ({ aliases }));
-  Object.assign(block.triggers as Block, {
-    aliases: createHash("sha256").update(JSON.stringify(aliases)).digest("hex"),
-  });
+  Object.assign(block.triggers as Block, { aliases: sha256(JSON.stringify(aliases)) });
 }

@@ -4,10 +4,9 @@
  * Their resources get a trigger that the program lacks. So the next deploy replaces them, which starts them, also with `cdktf deploy`.
  */
 import { type Block, changeSteps, type Template } from "../../../client/stacks/template";
-import { type Change, triggersOf } from "../summary/changes";
+import { type Change, resourcesOf, triggersOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
 import { changedTriggers, isInstalled, type Job, type Tasks } from "../summary/tasks";
-import { resourcesOf } from "../unfinished-moves";
 import { dependenciesOf } from "./dependencies";
 
 /** Whether a service or a job can be installed without any effect on what runs. If the masters do not answer, only a new one can. */

@@ -43,7 +43,7 @@ export async function findPulls(
     const found = await askRegistries(cluster, [...tags], signal);
     const pulled = newDigests(tagged, found, Boolean(process.env[SIMULATED_VARIABLE]));
     const names = pulled.pulls.map(({ name }) => name);
-    const jobs = followingJobs([...tasks.services, ...tasks.jobs].filter(isHere), names);
+    const jobs = followingJobs(tasks.all.filter(isHere), names);
     pulled.replaced.push(...jobs.flatMap(({ version }) => version?.address ?? []));
     const earlier = tagged.flatMap(({ listed }) => (listed?.isPulled ? listed : []));
     const followers = await followersOf(cluster, [...names, ...jobs.map(({ name }) => name)], earlier);

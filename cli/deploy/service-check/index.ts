@@ -15,9 +15,8 @@ import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { outputsIn } from "../deployed-clusters";
 import { commandLine, type Invocation } from "../failure";
 import type { Session } from "../session";
-import { changesOf, stopsTasks } from "../summary/changes";
-import { isInstalled, type Task, tasksOf } from "../summary/tasks";
-import { resourcesOf } from "../unfinished-moves";
+import { changesOf, resourcesOf, stopsTasks } from "../summary/changes";
+import { installedIn, type Task, tasksOf } from "../summary/tasks";
 import { askWhatRuns } from "./ask-masters";
 import type { Expected } from "./findings";
 import { isWorking, settle } from "./settle";
@@ -83,13 +82,8 @@ async function checkStack(context: Context, stack: DeployedStack): Promise<Verdi
             report: (awaited) => progress(`${stack.name}: waiting for ${awaited}`),
           });
     const { replicas } = (outcome?.answers ?? (await askWhatRuns(cluster))).find(isWorking) ?? {};
-    const problems = replicas
-      ? await storageFaults(
-          cluster,
-          replicas,
-          own.map(({ name }) => name),
-        )
-      : [];
+    const names = own.map(({ name }) => name);
+    const problems = replicas ? await storageFaults(cluster, replicas, names) : [];
     // Ctrl-C also ends ssh
     signal.throwIfAborted();
     if (problems.length > 0) verdicts.push({ notes: [], problems, next: [advice.command("status")] });
@@ -105,25 +99,18 @@ export function unchangedIn({
   only,
 }: Omit<DeployedStack, "name" | "folder">): (Expected & { cluster?: string })[] {
   const resources = resourcesOf(template);
-  const installed = new Set(
-    changesOf(plan, template).flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])),
-  );
+  const installed = installedIn(changesOf(plan, template));
   const managed = new Set(resources.filter(stopsTasks).map(({ cluster }) => cluster));
   const expected = ({ name, resource, spec }: Task) => {
     const { address, cluster, block } = resource;
     // An override of `count` may have left it out.
     if (installed.has(address) || !managed.has(cluster) || block?.count !== undefined) return [];
     const { isJob = false, startTimeoutSec } = resource.metadata.installs ?? {};
-    return {
-      name,
-      cluster,
-      isJob,
-      builtImage: /^cdktf-mesos\.local\/.*:[0-9a-f]{16}$/.exec(spec.image ?? "")?.[0],
-      startTimeoutSec,
-    };
+    const builtImage = /^cdktf-mesos\.local\/.*:[0-9a-f]{16}$/.exec(spec.image ?? "")?.[0];
+    return { name, cluster, isJob, builtImage, startTimeoutSec };
   };
-  const { services, jobs } = tasksOf(resources);
-  return [...services, ...jobs].filter(({ name }) => only?.includes(name) ?? true).flatMap(expected);
+  const { all } = tasksOf(resources);
+  return all.filter(({ name }) => only?.includes(name) ?? true).flatMap(expected);
 }
 
 function adviceFor({ project, all, names, options }: Context, stack: string, cluster = ""): Advice {

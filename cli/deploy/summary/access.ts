@@ -7,6 +7,7 @@ import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, type Tasks } from "./tasks";
 
 type Policies = ReadonlyMap<string, Policy>;
+type Parts = { texts: string[]; removes?: true };
 
 /** Lists the services and jobs that stay, and whose fixed address, protection, links, networks or `clusterAccess` change. */
 export function accessItems(changes: readonly Change[], tasks: Tasks): Summary["access"] {
@@ -27,9 +28,7 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
     record,
     ...uploads.filter((one) => changedTriggers(one).join() === "amendments"),
   );
-  const own = [...tasks.services, ...tasks.jobs].filter(
-    ({ resource }) => resource.cluster === cluster && resource.after,
-  );
+  const own = tasks.all.filter(({ resource }) => resource.cluster === cluster && resource.after);
   const isInState = (name: string) => tasks.teardownOf(name, cluster)?.before !== undefined;
   // A deploy removes the record first, and creates it last.
   const isRecordLost =
@@ -37,23 +36,25 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
     (!isUploaded ||
       changes.some(({ hasFailed }) => hasFailed) ||
       own.some(({ name, resource }) => !resource.before && isInState(name)));
-  const partsOf = (name: string): string[] => {
+  const partsOf = (name: string): Parts => {
     const now = after?.get(name) ?? {};
     const declarations = tasks.declaredOn(cluster);
     const old = declarations ? declarations.get(name)?.policy : before?.get(name);
-    if (declarations ? !declarations.has(name) : !isInState(name)) return [];
+    if (declarations ? !declarations.has(name) : !isInState(name)) return { texts: [] };
     if (declarations || !isRecordLost)
       return parts(
         old ?? {},
         now,
         after !== undefined && (before !== undefined || old?.keepsFormer === true),
       );
-    return isUploaded && now.mode ? [`protection ${now.mode} afterwards; the current mode is not known`] : [];
+    const text = `protection ${now.mode} afterwards; the current mode is not known`;
+    return { texts: isUploaded && now.mode ? [text] : [] };
   };
   return own.flatMap(({ name, amendment }) => {
     const declared = isUploaded ? tasks.declaredOn(cluster)?.get(name) : undefined;
-    const detail = [...partsOf(name), ...addressParts(declared, amendment)].join("; ");
-    return detail === "" ? [] : ({ name, cluster, action: "change", detail, addresses } as const);
+    const { texts, ...flags } = partsOf(name);
+    const detail = [...texts, ...addressParts(declared, amendment)].join("; ");
+    return detail === "" ? [] : ({ name, cluster, action: "change", detail, addresses, ...flags } as const);
   });
 }
 
@@ -66,13 +67,14 @@ function addressParts(old: Declaration | undefined, now: Amendment): string[] {
 }
 
 /** @param hasLinks whether the links of both are known; a stack without policies records none */
-function parts(old: Policy, now: Policy, hasLinks: boolean): string[] {
+function parts(old: Policy, now: Policy, hasLinks: boolean): Parts {
   // An unprotected task has no `clusterAccess`.
   const isComparable = hasLinks && (old.mode === undefined) === (now.mode === undefined);
-  return [
-    ...(old.mode === now.mode ? [] : [`protection from ${old.mode ?? "off"} to ${now.mode ?? "off"}`]),
-    ...(isComparable ? [...difference("adds", now, old), ...difference("removes", old, now)] : []),
-  ];
+  const texts = old.mode === now.mode ? [] : [`protection from ${old.mode ?? "off"} to ${now.mode ?? "off"}`];
+  if (!isComparable) return { texts };
+  const removed = difference("removes", old, now);
+  texts.push(...difference("adds", now, old), ...removed);
+  return removed.length > 0 ? { texts, removes: true } : { texts };
 }
 
 function policiesIn({ policies }: Texts): Policies | undefined {

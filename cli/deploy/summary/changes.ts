@@ -1,13 +1,7 @@
 import type { ResourceMetadata } from "../../../lib/contracts/resource-metadata";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import { metadataOf } from "../../../client/stacks/resource-metadata";
-import {
-  allResourcesOf,
-  type Block,
-  listOf,
-  provisionersIn,
-  type Template,
-} from "../../../client/stacks/template";
+import { allResourcesOf, type Block, listOf, type Template } from "../../../client/stacks/template";
 import { naturalOrder } from "../../../client/terminal/natural-order";
 import { constructPaths } from "../../../client/stacks/construct-paths";
 import {
@@ -86,10 +80,8 @@ export function changesOf(plan: Plan, template: Template): Change[] {
     .sort(byName);
 }
 
-function actionOf({
-  change: { actions, importing },
-  previous_address: moved,
-}: ResourceChange): ResourceAction | undefined {
+function actionOf({ change, previous_address: moved }: ResourceChange): ResourceAction | undefined {
+  const { actions, importing } = change;
   if (actions.length > 1) return "replace";
   if (actions[0] !== "no-op") return ACTIONS[actions.join()] ?? "update";
   if (importing !== undefined) return "import";
@@ -144,13 +136,9 @@ export function uploadsAmendments({ metadata }: Change): boolean {
   return metadata.amendments !== undefined;
 }
 
-/** The provisioners of one type that a resource has in its configuration. */
-export function provisionersOf({ block }: Change, type: "file" | "local-exec"): Block[] {
-  return provisionersIn(block, type);
-}
-
-/** The text that Terraform uploads to a file whose path has this ending. */
-export function uploadOf(change: Change, ending: string): string | undefined {
-  const file = provisionersOf(change, "file").find(({ destination }) => String(destination).endsWith(ending));
-  return file?.content as string | undefined;
+/** All resources of a stack, as in a plan without changes. */
+export function resourcesOf(template: Template): Change[] {
+  const change = { actions: ["no-op"] };
+  const all = allResourcesOf(template).map(({ address, type }) => ({ address, type, change }));
+  return changesOf({ resource_changes: all }, template);
 }

@@ -24,6 +24,8 @@ export type { Summary } from "./summary";
 export { summaryLines } from "./text";
 export { askAgents } from "./uploads";
 
+const UNANSWERED = "so this plan misses what was changed outside this stack, such as a rollback or a stop";
+
 /** A plan, with the parts of its summary that Terraform does not know. */
 export interface DeployPlan
   extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
@@ -81,17 +83,12 @@ export function summarize(
     // The files of services whose changes are pending are meant to be out of date.
     warnings: [...majorityWarnings(machines), ...(pending?.length ? [] : warnings)],
     notes: [...answers]
-      .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
+      .flatMap(([cluster, answer]) =>
+        answer === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],
+      )
       .concat(notes, known),
     ...(openings.length > 0 && { openings }),
     ...(pulls && { pulls }),
     ...(pending && { pending }),
   };
-}
-
-function unanswered(cluster: string | undefined): string {
-  return (
-    `the masters of ${cluster} did not answer, so this plan ` +
-    "misses what was changed outside this stack, such as a rollback or a stop"
-  );
 }

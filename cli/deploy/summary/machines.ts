@@ -121,13 +121,9 @@ function groupEffect(change: Change): Effect {
 }
 
 function whyReplaced(change: Change): string[] {
-  const {
-    action_reason: reason,
-    change: { replace_paths: paths = [] },
-  } = change.planned;
   if (isTainted(change)) return ["its creation did not finish, or it was tainted by hand"];
-  if (reason === "replace_by_request") return ["as requested"];
-  const names = new Set(paths.map(([name]) => String(name)));
+  if (change.planned.action_reason === "replace_by_request") return ["as requested"];
+  const names = new Set(change.planned.change.replace_paths?.map(([name]) => String(name)));
   return names.size === 0 ? [] : [attributesText([...names], change.before ?? {}, change.after ?? {})];
 }
 

@@ -1,7 +1,7 @@
 /** Finds changes to the rights that the IAM roles of tasks have. */
 import { ROLE_POLICY_NAME } from "../../../lib/contracts/role-format";
 import { listOf } from "../../../client/stacks/template";
-import { parsed } from "../../../client/terraform/parsed";
+import { parsed } from "../../../lib/contracts/attempt";
 import type { Change } from "./changes";
 import type { Summary } from "./summary";
 import type { Tasks } from "./tasks";
@@ -18,14 +18,14 @@ interface Right {
 }
 
 /** Lists the services and jobs whose `TaskRole` gets other statements. */
-export function roleItems(changes: readonly Change[], { services, jobs }: Tasks): Summary["access"] {
+export function roleItems(changes: readonly Change[], { all }: Tasks): Summary["access"] {
   return changes
     .filter(
       ({ type, action, after }) =>
         action && type === "aws_iam_role_policy" && after?.name === ROLE_POLICY_NAME,
     )
     .flatMap((policy) =>
-      [...services, ...jobs]
+      all
         .filter(({ resource }) => listOf(resource.block?.depends_on).includes(policy.address))
         .map(({ name, resource: { cluster } }) => ({
           name,

@@ -14,10 +14,7 @@ type Effect = Pick<RouteItem, "action"> & { readonly detail?: string };
 /** Finds the services that stay, and whose routes or published ports change. The routes of a service that stops go with it. */
 export function routeItems(tasks: Tasks, clusters: readonly ClusterSummary[]): RouteItem[] {
   return tasks.services.filter(isInstalled).flatMap((service) => {
-    const {
-      name,
-      resource: { cluster },
-    } = service;
+    const [{ name }, { cluster }] = [service, service.resource];
     const effect = effectOf(service, tasks);
     if (effect === undefined) return [];
     const task = clusters.find((one) => one.name === cluster)?.tasks.find((one) => one.name === name);

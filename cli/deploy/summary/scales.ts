@@ -4,7 +4,7 @@ import { plural } from "../../../lib/contracts/plural";
 import type { Change } from "./changes";
 import type { Answers, Declaration } from "./declarations";
 import { isSame, recordedSpecs } from "./specs";
-import { isInstalled, type Task } from "./tasks";
+import { installedIn, type Task } from "./tasks";
 
 /**
  * The addresses to replace, so that a deploy returns services that were scaled by hand to the number in the code.
@@ -17,7 +17,7 @@ export function scaledByHand(
   answers: Answers,
   changes: readonly Change[],
 ): string[] {
-  const planned = new Set(changes.flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])));
+  const planned = installedIn(changes);
   return resources.flatMap((resource) => {
     const name = resource.metadata.installs?.name ?? "";
     return isByHand(answers.get(resource.cluster)?.get(name)) && !planned.has(resource.address)

@@ -1,7 +1,7 @@
 /** Reads the specs of services and jobs in a plan. `lib/contracts/spec-record.ts` describes how they are recorded. */
 import { SPEC_TRIGGER, withValues } from "../../../lib/contracts/spec-record";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
-import { parsed } from "../../../client/terraform/parsed";
+import { parsed } from "../../../lib/contracts/attempt";
 import { type Change, type Texts, triggersOf } from "./changes";
 
 /** Stands for a value that is known only during the deploy. No text of a task has this character. */

@@ -6,7 +6,10 @@ export interface Summary {
   /** By the names of their services. */
   readonly routes: readonly Item<"add" | "change" | "remove">[];
   /** Services and jobs whose protection, links, networks, `clusterAccess` or rights in AWS change. */
-  readonly access: readonly Item<"change">[];
+  readonly access: readonly (Item<"change"> & {
+    /** Set if the task loses a link, a network or another permission. */
+    readonly removes?: true;
+  })[];
   readonly images: readonly Item<"build" | "check">[];
   /** Folders and files of this computer that go into volumes. */
   readonly uploads: readonly Item<"upload" | "check">[];

@@ -1,10 +1,11 @@
 /** Finds the resources of services and jobs in a plan. */
+import { stepInput } from "../../../client/stacks/template";
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import { SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { type Change, inputOf, type Texts, triggersOf } from "./changes";
-import type { Answers, Declarations } from "./declarations";
+import { type Answers, type Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
 import { recordedSpecs, specIn } from "./specs";
 import type { Pull } from "./summary";
@@ -46,6 +47,8 @@ export interface Leaving {
 export interface Tasks {
   readonly services: readonly Task[];
   readonly jobs: readonly Job[];
+  /** The services, and then the jobs. */
+  readonly all: readonly Job[];
   /** The resource that stops a service or job when it is destroyed, from `lib/mesos/workloads/deployment/teardown.ts`. */
   readonly teardownOf: (name: string, cluster: string | undefined) => Change | undefined;
   /** Services and jobs that go, by their names. */
@@ -86,6 +89,7 @@ export function tasksOf(changes: readonly Change[], answers: Answers = new Map()
   return {
     services,
     jobs,
+    all: [...services, ...jobs],
     teardownOf,
     leaving: teardowns.filter(({ teardown }) => teardown.action === "destroy").map(leaving),
     declaredOn: (cluster) => answers.get(cluster),
@@ -171,4 +175,15 @@ export function whyChecked(changed: readonly string[]): string {
 /** The addresses of those resources that change. */
 export function addressesOf(...changes: (Change | undefined)[]): string[] {
   return changes.flatMap((one) => (one?.action === undefined ? [] : one.address));
+}
+
+/** Whether a resource starts a service, installs or runs a job, ends an update, or uploads files to a volume. */
+export function isOfTask({ metadata, block }: Change): boolean {
+  const { installs, runs, endsUpdate } = metadata;
+  return (installs ?? runs ?? endsUpdate) !== undefined || stepInput(block, "upload-files") !== undefined;
+}
+
+/** The addresses of the resources that a deploy creates or replaces. */
+export function installedIn(changes: readonly Change[]): Set<string> {
+  return new Set(changes.flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])));
 }

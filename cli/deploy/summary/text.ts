@@ -1,5 +1,6 @@
 import { COMMAND } from "../../../client/terminal/command-name";
 import { textTable } from "../../../client/terminal/text-table";
+import { isStepType } from "../../../client/terraform/plan";
 import { nameList } from "./name-list";
 import type { Cost, Item, OtherResource, ResourceAction, Summary } from "./summary";
 
@@ -26,9 +27,6 @@ const PAST: Readonly<Record<ResourceAction, string>> = {
   import: "imported",
   move: "moved",
 };
-
-/** Types that stand for scripts and checks. Nothing exists for them outside the state. */
-const STEPS = ["null_resource", "terraform_data"];
 
 /** Formats a summary for people. */
 export function summaryLines(stack: string, summary: Summary): string[] {
@@ -129,7 +127,7 @@ function otherLines(others: readonly OtherResource[], outputsChange: boolean): s
 }
 
 function stepsLast(type: string, other: string): number {
-  return Number(STEPS.includes(type)) - Number(STEPS.includes(other)) || type.localeCompare(other);
+  return Number(isStepType(type)) - Number(isStepType(other)) || type.localeCompare(other);
 }
 
 function costLines(cost: Cost): string[] {

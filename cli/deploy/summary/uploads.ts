@@ -1,7 +1,9 @@
 /** Finds the files that a deploy uploads into volumes. Only their agents know what tasks have written there. */
+import { outputsOf } from "../../../client/terraform/plan";
+import { attempt } from "../../../lib/contracts/attempt";
 import type { UploadManifest, UploadPreview } from "../../../lib/contracts/upload-format";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { ownOutputs, type StackOutputs } from "../../../client/cluster/outputs/cluster-outputs";
+import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { readOutputs } from "../../../client/cluster/outputs/read-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { type DeclaredUpload, declaredUploads, UploadSession } from "../../../client/cluster/volumes/uploads";
@@ -43,16 +45,11 @@ export async function askAgents(planned: PlannedStack): Promise<AskedUpload[]> {
 }
 
 function deployedClusters({ plan, name, folder }: PlannedStack): DeployedCluster[] {
-  const before = Object.entries(plan?.output_changes ?? {}).flatMap(([key, { before: value }]) =>
-    value ? [[key, { value }]] : [],
-  );
-  try {
-    const outputs =
-      plan === undefined ? readOutputs(process.cwd(), name) : (Object.fromEntries(before) as StackOutputs);
+  const read = () => {
+    const outputs = plan === undefined ? readOutputs(process.cwd(), name) : outputsOf(plan, "before");
     return ownOutputs(outputs).map((output) => clusterOf(output, folder, outputs));
-  } catch {
-    return [];
-  }
+  };
+  return attempt(read) ?? [];
 }
 
 /** The parts of a summary that are about uploads. */
@@ -72,13 +69,8 @@ export function uploadSummary(
       .map((one) => one.address);
     const runs = addresses.includes(address);
     if (typeof answer === "string") {
-      if (runs)
-        uploads.push({
-          name,
-          action: "upload",
-          detail: answer === "new" ? total : `at most ${total}`,
-          addresses,
-        });
+      const detail = answer === "new" ? total : `at most ${total}`;
+      if (runs) uploads.push({ name, action: "upload", detail, addresses });
       if (answer === "unanswered")
         notes.push(`the agent with ${name} did not answer, so this plan cannot show conflicts in its files`);
       continue;

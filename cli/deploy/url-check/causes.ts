@@ -10,8 +10,9 @@ const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60], hands
 const STATUS = "npx cdktf-mesos status";
 
 /** The cause for a page behind an internal load balancer that does not answer. */
-export const INTERNAL =
-  "The load balancer is internal: it answers only clients in its cidrs, from the VPC or a network that is connected to it.";
+export const INTERNAL = [
+  "The load balancer is internal: it answers only clients in its cidrs, from the VPC or a network that is connected to it.",
+];
 
 /** Requests a page, and returns the likely causes of its failure, each with its fix; none if it works. */
 export async function causesOf({ url, route }: Page, site: Site, network: Network): Promise<string[]> {
@@ -19,14 +20,14 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   const front = new URL(site.fronts[0] ?? url);
   const isOwnName = !site.fronts.some((one) => new URL(one).hostname === target.hostname);
   const [reply, state] = await Promise.all([network.request(url), probe(target.origin, network)]);
-  if (isInternal(target, site) && (is(reply, "unresolved") || is(reply, "unreachable"))) return [INTERNAL];
+  if (isInternal(target, site) && (is(reply, "unresolved") || is(reply, "unreachable"))) return INTERNAL;
   const isRouter = /\r\n\r\n(?:router \S+ |This router closes)/.test(state.text);
   if (isRouter && site.proxy !== undefined) {
     const address = (await site.ownAddress()) ?? "your address";
     return [`The cluster's router answers in place of ${site.proxy}. Check that portCidrs has ${address}.`];
   }
-  const answered = () => answerCauses(reply, site);
-  if (reply.status !== undefined && (isRouter || !isOwnName || route === undefined)) return answered();
+  if (reply.status !== undefined && (isRouter || !isOwnName || route === undefined))
+    return answerCauses(reply, site);
 
   const dns = await dnsCauses(target.hostname, { reply, isOwnName, isRouter }, site, network);
   // If the name points elsewhere, the cluster's own ports are tried, so that all problems show at once.
@@ -39,7 +40,7 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   const lacksCertificate = is(reply, "untrusted") || (site.proxy !== undefined && is(reply, "handshake"));
   if (lacksCertificate && !isAstray) causes.push(certificateCause(target.hostname, reply, site));
   if (causes.length > 0) return causes;
-  if (reply.status !== undefined) return answered();
+  if (reply.status !== undefined) return answerCauses(reply, site);
   return isRouter
     ? [
         `The router answers, but the application does not (${reply.error}). It may still be starting; see ${STATUS}.`,

@@ -38,7 +38,7 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
         .map(({ url }) => url)
         .join(", "),
     );
-  const unchecked = site.needsInternal ? undefined : texts.find((text) => text.includes(INTERNAL));
+  const unchecked = site.needsInternal ? undefined : texts[causes.indexOf(INTERNAL)];
   return {
     warnings: [...new Set(texts)]
       .filter((text) => text !== "" && text !== unchecked)

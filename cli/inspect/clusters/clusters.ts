@@ -14,7 +14,9 @@ export interface Cluster extends ClusterSummary {
 
 /** The clusters of some stacks. A cluster that several stacks make or use is listed once. */
 export function clustersOf(stacks: readonly Stack[]): Cluster[] {
-  const found = stacks.flatMap((stack) => summariesOf(stack).map((cluster) => ({ cluster, stack })));
+  const found = stacks.flatMap((stack) =>
+    clusterSummaries(stack.template).map(([path, summary]) => ({ cluster: { ...summary, path }, stack })),
+  );
   const made = found.filter(({ cluster }) => !cluster.isImported);
   const homes = found.map((one) => {
     if (!one.cluster.isImported) return one;
@@ -33,8 +35,4 @@ export function clustersOf(stacks: readonly Stack[]): Cluster[] {
         members: parts.flatMap(({ cluster, stack }) => membersOf(stack, cluster.path, cluster.tasks)),
       };
     });
-}
-
-function summariesOf({ template }: Stack): Omit<Cluster, "stacks" | "members">[] {
-  return clusterSummaries(template).map(([path, summary]) => ({ ...summary, path }));
 }

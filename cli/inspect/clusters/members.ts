@@ -1,7 +1,9 @@
-import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
+import { pathOf } from "../../../client/stacks/construct-paths";
+import { metadataOf } from "../../../client/stacks/resource-metadata";
 import type { Policy } from "../../../lib/contracts/policy-format";
 import type { Task } from "../../../client/stacks/cluster-summary";
-import { blocksOf, resourcesOf } from "../../../client/stacks/template";
+import { allResourcesOf, listOf } from "../../../client/stacks/template";
+import { type InstalledTask } from "../../../lib/contracts/resource-metadata";
 import type { Stack } from "./read-stacks";
 
 /** A task or a job, with the policy that a deploy sends to the masters. */
@@ -14,8 +16,6 @@ export interface Member {
   readonly policy: Policy;
 }
 
-const POLICY_KEY = '"policy":';
-
 /**
  * The tasks and jobs that a stack declares on a cluster.
  *
@@ -23,7 +23,7 @@ const POLICY_KEY = '"policy":';
  */
 export function membersOf(stack: Stack, path: string, tasks: readonly Task[]): Member[] {
   const byName = new Map(tasks.map((task) => [task.name, task]));
-  const policies = new Map(amendmentsOf(stack, path).map(policyIn));
+  const policies = new Map(installedOn(stack, path).map(({ name, amendment }) => [name, amendment.policy]));
   return [...new Set([...byName.keys(), ...policies.keys()])].map((name) => ({
     name,
     stack: stack.name,
@@ -37,21 +37,13 @@ export function usesPolicies(members: readonly Member[]): boolean {
   return members.some(({ policy }) => policy.keepsFormer === true);
 }
 
-/** The lines `NAME JSON` of the file that every master gets. */
-function amendmentsOf({ template }: Stack, path: string): string[] {
-  const upload = resourcesOf(template, "null_resource").find(
-    ({ args }) =>
-      (args["//"] as { metadata?: { path?: string } })?.metadata?.path === `${path}/Launcher/Master1`,
+/** The resource that installs a service or a job waits for the launcher of its cluster. */
+function installedOn({ template }: Stack, path: string): InstalledTask[] {
+  const [all, metadata] = [allResourcesOf(template), metadataOf(template)];
+  const launcher = all.flatMap(({ address, args }) =>
+    pathOf(args)?.startsWith(`${path}/Launcher/`) ? address : [],
   );
-  const file = blocksOf(upload?.args.provisioner)
-    .flatMap((provisioner) => blocksOf(provisioner.file))
-    .find(({ destination }) => String(destination).endsWith(AMENDMENTS_FILE));
-  return typeof file?.content === "string" ? file.content.split("\n").filter((line) => line !== "") : [];
-}
-
-/** The policy is the last member of an amendment. Those before it may have Terraform expressions, which are no JSON. */
-function policyIn(line: string): [name: string, policy: Policy] {
-  const at = line.lastIndexOf(`${POLICY_KEY}{`);
-  const policy = at < 0 ? {} : (JSON.parse(line.slice(at + POLICY_KEY.length, -1)) as Policy);
-  return [line.slice(0, line.indexOf(" ")), policy];
+  return all
+    .filter(({ args }) => listOf(args.depends_on).some((other) => launcher.includes(String(other))))
+    .flatMap(({ address }) => metadata.get(address)?.installs ?? []);
 }

@@ -3,7 +3,7 @@ import type { AgentKind } from "../../../client/stacks/cluster-summary";
 import { plural } from "../../../lib/contracts/plural";
 import { type Cluster, type Member, usesPolicies } from "../clusters";
 import { accessText, weaknessOf } from "../reach";
-import type { Arrow, Box } from "./drawing";
+import type { Arrow, Box } from "../reach/mermaid";
 
 /** The box for each value of `clusterAccess`. */
 const ACCESS: Readonly<Record<Access, string>> = {
@@ -118,15 +118,8 @@ function combinedText({ masters, agents }: Cluster): string {
 
 /** `3 agents`, `3 to 13 agents`, or `agents` if their number is unknown. */
 function agentsText(kinds: readonly AgentKind[]): string {
-  const sum = (counts: readonly (number | undefined)[]) =>
-    counts.reduce<number | undefined>(
-      (total, count) => (total === undefined || count === undefined ? undefined : total + count),
-      0,
-    );
-  const [least, most] = [
-    sum(kinds.map(({ count }) => count)),
-    sum(kinds.map(({ count, maxCount = count }) => maxCount)),
-  ];
-  if (least === undefined || most === undefined) return "agents";
+  if (kinds.some(({ count }) => count === undefined)) return "agents";
+  const least = kinds.reduce((sum, { count = 0 }) => sum + count, 0);
+  const most = kinds.reduce((sum, { count = 0, maxCount = count }) => sum + maxCount, 0);
   return least === most ? plural(least, "agent") : `${least} to ${plural(most, "agent")}`;
 }

@@ -1,10 +1,10 @@
 import { ACCESS_PORTS } from "../../../lib/contracts/policy-advice";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../../lib/contracts/ports";
 import type { Template } from "../../../client/stacks/template";
-import { isEverywhere, networksOf, type Reach, reachability, trafficText } from "../reach";
+import { isEverywhere, networksOf, type Reach, reachability, rulesOf, trafficText } from "../reach";
 import { roleId, taskId } from "./cluster-boxes";
 import type { Cluster } from "../clusters";
-import type { Arrow, Box } from "./drawing";
+import type { Arrow, Box } from "../reach/mermaid";
 import type { Place } from "./places";
 
 /** Ports at which all machines download from the internet. */
@@ -19,6 +19,7 @@ export interface Connections {
 /** Who can connect to the machines. Traffic within a cluster and downloads are left out. */
 export function connectionsOf(known: Template, places: readonly Place[]): Connections {
   const reaches = reachability(known).filter((reach) => reach.outside !== "to");
+  const labelOf = labelsIn(known);
   const placeOf = (party: string) => places.find((place) => place.party === party);
   const isOpenToAll = ({ to }: Reach) => reaches.some((one) => one.to === to && one.from === "internet");
   const shown = reaches.filter((reach) => {
@@ -44,6 +45,7 @@ export function connectionsOf(known: Template, places: readonly Place[]): Connec
 
 /** Networks to which clusters may connect, without their downloads. */
 export function outboundOf(known: Template, places: readonly Place[]): Connections {
+  const labelOf = labelsIn(known);
   const ways = reachability(known).flatMap((reach) => {
     const place = places.find(({ party }) => party === reach.from);
     if (reach.outside !== "to" || place?.cluster === undefined || isDownload(reach)) return [];
@@ -101,8 +103,10 @@ function tasksOn(cluster: Cluster, port: number, protocol: string): string[] | u
   return tasks.length === 0 ? undefined : tasks.map(({ name }) => taskId(cluster, name));
 }
 
-/** `SSH`, also on another port, `port 80`, or the protocol. */
-function labelOf({ traffic, why }: Reach): string {
-  const isSsh = (traffic.first === 22 && traffic.last === 22) || why.some((text) => text.startsWith("SSH "));
-  return isSsh ? "SSH" : trafficText(traffic).replace(/^tcp /, "port ");
+/** Labels a connection: `SSH`, also on another port, `port 80`, or the protocol. */
+function labelsIn(known: Template): (reach: Reach) => string {
+  const ours = rulesOf(known).filter(({ address }) => /Firewall_\w*Ssh/.test(address));
+  const ssh = ["tcp 22", ...ours.map(({ traffic }) => trafficText(traffic))];
+  return ({ traffic }) =>
+    ssh.includes(trafficText(traffic)) ? "SSH" : trafficText(traffic).replace(/^tcp /, "port ");
 }

@@ -2,10 +2,9 @@ import { referenceOf, resourcesOf, type Template } from "../../../client/stacks/
 import { plural } from "../../../lib/contracts/plural";
 import { type Cluster, clustersOf, type Stack } from "../clusters";
 import { clustersWith } from "../reach";
-import { clusterArrows, clusterBoxes } from "./cluster-boxes";
+import { clusterArrows, clusterBoxes, linksOf } from "./cluster-boxes";
 import { connectionsOf, openPortsOf, outboundOf } from "./connections";
-import type { Arrow, Box, Drawing } from "./drawing";
-import { focusOn } from "./focus";
+import type { Arrow, Box, Drawing } from "../reach/mermaid";
 import { joinStacks } from "./join-stacks";
 import { knownHosts, nameOf, type Place, placesOf } from "./places";
 
@@ -84,4 +83,22 @@ function natGateways(template: Template, vpc: string): number {
   return resourcesOf(template, "aws_nat_gateway").filter(({ args }) =>
     addresses.includes(referenceOf(args.subnet_id)),
   ).length;
+}
+
+/** A cluster with only one of its tasks, and those that have a link or share a network with it. */
+function focusOn(cluster: Cluster, name: string): Cluster {
+  const { members, tasks } = cluster;
+  const own = members.find((one) => one.name === name);
+  const targets = new Set(own && linksOf(own).map(({ to }) => to));
+  const isShared = (network: string) => own?.policy.networks?.includes(network) === true;
+  const others = members.flatMap((one) => {
+    if (one === own) return one;
+    const links = linksOf(one).filter(({ to }) => to === name);
+    const networks = one.policy.networks?.filter(isShared) ?? [];
+    const isNear = targets.has(one.name) || links.length + networks.length > 0;
+    const task = one.task && { ...one.task, links: one.task.links.filter((link) => link.task === name) };
+    return isNear ? { ...one, task, policy: { ...one.policy, links, networks, access: [] } } : [];
+  });
+  const kept = new Set(others.map((one) => one.name));
+  return { ...cluster, members: others, tasks: tasks.filter((task) => kept.has(task.name)) };
 }

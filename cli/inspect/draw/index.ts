@@ -1,3 +1,3 @@
 export { readStacks, type Stack } from "../clusters";
 export { drawStacks } from "./draw-stacks";
-export { mermaidChart } from "./mermaid";
+export { mermaidChart } from "../reach/mermaid";

@@ -1,5 +1,5 @@
+import { pathOf } from "../../../client/stacks/construct-paths";
 import {
-  type Block,
   referenceOf,
   resourcesOf,
   type Template,
@@ -9,7 +9,7 @@ import { plural } from "../../../lib/contracts/plural";
 import { type Party, partiesOf, rulesOf } from "../reach";
 import { roleId } from "./cluster-boxes";
 import type { Cluster } from "../clusters";
-import type { Box } from "./drawing";
+import type { Box } from "../reach/mermaid";
 
 /** Machines with the same security groups, and the box that shows them. */
 export interface Place {
@@ -93,8 +93,4 @@ export function nameOf({ id, args }: TemplateResource): string {
       .pop() ??
     id
   );
-}
-
-function pathOf(args: Block): string | undefined {
-  return (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path;
 }

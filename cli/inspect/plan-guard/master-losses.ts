@@ -35,7 +35,7 @@ export function masterLosses(plan: Plan): ClusterLoss[] {
   const existing = existingResources(plan);
   const changes = (plan.resource_changes ?? []).filter(({ deposed }) => deposed === undefined);
   const changeOf = ({ address }: StateResource) => changes.find((change) => change.address === address);
-  if (existing.every((resource) => isDestroyed(changeOf(resource)))) return [];
+  if (existing.every((resource) => changeOf(resource)?.change.actions.join() === "delete")) return [];
   const masters = existing.filter(isMaster);
   return [...new Set(masters.map(clusterOf))].map((cluster) => {
     const ours = masters.filter((master) => clusterOf(master) === cluster);
@@ -53,25 +53,15 @@ function lostMaster(master: StateResource, change: ResourceChange | undefined): 
   const loss = change === undefined ? undefined : lossOf(change);
   if (change === undefined || loss === undefined) return [];
   const paths = (change.change.replace_paths ?? []).map((path) => path.join("."));
-  return [
-    {
-      address: master.address,
-      name: nameOf(master),
-      loss,
-      isAsked: ["replace_by_request", "replace_because_tainted"].includes(change.action_reason ?? ""),
-      because: loss === "stopped" ? ["instance_type"] : paths,
-    },
-  ];
+  const isAsked = ["replace_by_request", "replace_because_tainted"].includes(change.action_reason ?? "");
+  const because = loss === "stopped" ? ["instance_type"] : paths;
+  return [{ address: master.address, name: nameOf(master), loss, isAsked, because }];
 }
 
 function lossOf({ change: { actions, before, after } }: ResourceChange): Loss | undefined {
   if (actions.includes("delete")) return actions.includes("create") ? "replaced" : "destroyed";
   // The type of an instance can change only while it is stopped.
   return actions.includes("update") && before?.instance_type !== after?.instance_type ? "stopped" : undefined;
-}
-
-function isDestroyed(change: ResourceChange | undefined): boolean {
-  return change?.change.actions.join() === "delete";
 }
 
 /** Recognizes a master by the name that the library gives it, and by the tag with its cluster. */

@@ -47,17 +47,17 @@ const ONLY_MASTER = ["If you want this, add --accept. A cluster of 3 masters sur
 
 /** Returns commands for changes that can be made one master at a time, and alternatives for the others. */
 function oneByOne(lost: readonly LostMaster[]): string[] {
-  const ways: Readonly<Record<string, (some: readonly LostMaster[]) => string[]>> = {
-    asked: byRequest,
-    ...BY_LOSS,
-  };
-  return Object.entries(ways).flatMap(([kind, way]) => {
+  return Object.entries(WAYS).flatMap(([kind, way]) => {
     const some = lost.filter(({ isAsked, loss }) => (isAsked ? "asked" : loss) === kind);
     return some.length === 0 ? [] : way(some);
   });
 }
 
-const BY_LOSS: Readonly<Record<Loss, (some: readonly LostMaster[]) => string[]>> = {
+const WAYS: Readonly<Record<Loss | "asked", (some: readonly LostMaster[]) => string[]>> = {
+  asked: (some) => [
+    "Replace them one at a time, in the stack's folder. Each command ends when the cluster is healthy again. If a master is tainted, run terraform untaint on it first.",
+    ...some.map(({ address }) => `  terraform apply -replace='${address}'`),
+  ],
   stopped: (some) => [
     "Change them one at a time, in the stack's folder. After each, wait until cluster-status on a master succeeds:",
     ...some.map(({ address }) => `  terraform apply -target='${address}'`),
@@ -70,10 +70,3 @@ const BY_LOSS: Readonly<Record<Loss, (some: readonly LostMaster[]) => string[]>>
     "Put them back into the configuration: masterCount cannot shrink on a live cluster. For a smaller one, create a new cluster.",
   ],
 };
-
-function byRequest(some: readonly LostMaster[]): string[] {
-  return [
-    "Replace them one at a time, in the stack's folder. Each command ends when the cluster is healthy again. If a master is tainted, run terraform untaint on it first.",
-    ...some.map(({ address }) => `  terraform apply -replace='${address}'`),
-  ];
-}

@@ -1,5 +1,4 @@
 export { halfOpenRules } from "./half-open";
-export { mermaidText } from "./mermaid-text";
 export { reachPage } from "./page";
 export { type Party, partiesOf } from "./parties";
 export { isEverywhere } from "./ranges";

@@ -18,10 +18,7 @@ export function partiesOf(template: Template, rules: readonly Rule[]): Party[] {
   const names = groupNames(template);
   const sets = new Map(hosts.map(({ groups }) => [groups.join(" "), groups]));
   const used = new Set(hosts.flatMap(({ groups }) => groups));
-  const named = rules.flatMap(({ group, peer }) => [
-    group,
-    ...(peer.group === undefined ? [] : [peer.group]),
-  ]);
+  const named = rules.flatMap(({ group, peer }) => [group, peer.group ?? []].flat());
   for (const group of named) if (!used.has(group)) sets.set(group, [group]);
   return [...sets].map(([key, groups]) => ({
     name: groups.map((group) => names.get(group) ?? group).join("+"),

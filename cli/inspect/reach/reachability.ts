@@ -33,7 +33,7 @@ export function reachability(template: Template): Reach[] {
   const outside = parties.flatMap((party) =>
     rulesOfParty(rules, party).flatMap((rule) => reachOutside(rule, party)),
   );
-  return withoutCovered([...between, ...outside]).sort((a, b) => compare(reachText(a), reachText(b)));
+  return withoutCovered([...between, ...outside]).sort((a, b) => (reachText(a) < reachText(b) ? -1 : 1));
 }
 
 /** `demo-masters > demo-agents: tcp 5051`, or `internet > demo-agents: tcp 80 over the internet` */
@@ -70,7 +70,8 @@ function rulesOfParty(rules: readonly Rule[], { groups }: Party): Rule[] {
 
 function reachOutside({ direction, peer, traffic, why }: Rule, { name, hosts }: Party): Reach[] {
   if (peer.network === undefined) return [];
-  const isLed = hosts.length === 0 || hosts.some(direction === "in" ? isReached : hasWayOut);
+  const isLed =
+    hosts.length === 0 || hosts.some((host) => (direction === "in" ? host.isPublic : host.hasWayOut));
   const over = isLed && !isPrivate(peer.network) ? "internet" : "vpc";
   const outside = isEverywhere(peer.network) ? over : peer.network;
   const ends =
@@ -78,14 +79,6 @@ function reachOutside({ direction, peer, traffic, why }: Rule, { name, hosts }: 
       ? ({ from: outside, to: name, outside: "from" } as const)
       : ({ from: name, to: outside, outside: "to" } as const);
   return [{ ...ends, over, traffic, why: why === undefined ? [] : [why] }];
-}
-
-function isReached({ isPublic }: Party["hosts"][number]): boolean {
-  return isPublic;
-}
-
-function hasWayOut(host: Party["hosts"][number]): boolean {
-  return host.hasWayOut;
 }
 
 /** Removes duplicates, and entries that a wider one covers. The remaining ones get the reasons of those they cover. */
@@ -100,8 +93,4 @@ function withoutCovered(reaches: readonly Reach[]): Reach[] {
       ...one,
       why: [...new Set(reaches.filter((other) => covers(one, other)).flatMap(({ why }) => why))],
     }));
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

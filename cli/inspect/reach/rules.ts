@@ -8,7 +8,7 @@ import {
   type Template,
   type TemplateResource,
 } from "../../../client/stacks/template";
-import { readTraffic, type Traffic, type TrafficFields } from "./traffic";
+import { readTraffic, type Traffic } from "./traffic";
 
 /** The other end of a rule: a security group, or a network. */
 export interface Peer {
@@ -42,29 +42,26 @@ export function rulesOf(template: Template): Rule[] {
   ];
 }
 
+/** The newest resources name the same arguments differently. */
 function separateRule({ address, args }: TemplateResource, direction: Rule["direction"]): Rule[] {
-  const { referenced_security_group_id: group, cidr_ipv4, cidr_ipv6, prefix_list_id } = args;
-  const networks = [cidr_ipv4, cidr_ipv6, prefix_list_id].filter((network) => network !== undefined);
-  const peers: Peer[] = [
-    ...referencesOf(group).map((reference) => ({ group: reference })),
-    ...networks.flatMap((network) => networksOf(network, args.for_each)).map((network) => ({ network })),
-  ];
-  const traffic = readTraffic({
+  return blockRules(address, direction, referenceOf(args.security_group_id), {
+    ...args,
     protocol: args.ip_protocol,
-    from: args.from_port,
-    to: args.to_port,
-  } as TrafficFields);
-  const rule = { address, direction, group: referenceOf(args.security_group_id), traffic };
-  return peers.map((peer) => ({ ...rule, peer, ...why(args) }));
+    security_groups: args.referenced_security_group_id,
+    cidr_blocks: args.cidr_ipv4,
+    ipv6_cidr_blocks: args.cidr_ipv6,
+    prefix_list_ids: args.prefix_list_id,
+  });
 }
 
 function olderRule({ address, args }: TemplateResource): Rule[] {
-  const group = referenceOf(args.security_group_id);
-  const direction = args.type === "ingress" ? "in" : "out";
-  return blockRules(address, direction, group, {
-    ...args,
-    security_groups: args.source_security_group_id,
-  });
+  const block = { ...args, security_groups: args.source_security_group_id };
+  return blockRules(
+    address,
+    args.type === "ingress" ? "in" : "out",
+    referenceOf(args.security_group_id),
+    block,
+  );
 }
 
 function inlineRules({ address, args }: TemplateResource): Rule[] {
@@ -79,18 +76,11 @@ function blockRules(address: string, direction: Rule["direction"], group: string
   const peers: Peer[] = [
     ...referencesOf(block.security_groups).map((reference) => ({ group: reference })),
     ...(block.self === true ? [{ group }] : []),
-    ...networks.flatMap((network) => networksOf(network)).map((network) => ({ network })),
+    ...networks.flatMap((network) => networksOf(network, block.for_each)).map((network) => ({ network })),
   ];
-  const traffic = readTraffic({
-    protocol: block.protocol,
-    from: block.from_port,
-    to: block.to_port,
-  } as TrafficFields);
-  return peers.map((peer) => ({ address, direction, group, peer, traffic, ...why(block) }));
-}
-
-function why({ description }: Block): Pick<Rule, "why"> {
-  return typeof description === "string" ? { why: description } : {};
+  const traffic = readTraffic(block);
+  const why = typeof block.description === "string" && { why: block.description };
+  return peers.map((peer) => ({ address, direction, group, peer, traffic, ...why }));
 }
 
 /** Networks in a value. For an expression, these are its variables and the ranges written in it. */

@@ -1,3 +1,5 @@
+import type { Block } from "../../../client/stacks/template";
+
 /** Packets that a rule allows: their protocol and ports. */
 export interface Traffic {
   /** `tcp`, `udp`, `icmp`, `esp`, another protocol's number, or `all`. */
@@ -6,13 +8,6 @@ export interface Traffic {
   readonly last: number;
   /** Expression for the ports, if only Terraform knows them, like `var.ssh_port`. */
   readonly name?: string;
-}
-
-/** Protocol and ports of a rule, in the form of the provider's resources. */
-export interface TrafficFields {
-  readonly protocol?: number | string;
-  readonly from?: number | string;
-  readonly to?: number | string;
 }
 
 const PROTOCOLS: Readonly<Record<string, string>> = {
@@ -29,7 +24,7 @@ const WITH_PORTS = ["tcp", "udp"];
 const LAST_PORT = 65_535;
 
 /** Reads the traffic of a rule. Ports that only Terraform knows count as all ports. */
-export function readTraffic({ protocol, from, to }: TrafficFields): Traffic {
+export function readTraffic({ protocol, from_port: from, to_port: to }: Block): Traffic {
   const name = PROTOCOLS[String(protocol)] ?? String(protocol);
   const all = { protocol: name, first: 0, last: LAST_PORT };
   if (!WITH_PORTS.includes(name)) return all;
@@ -43,14 +38,8 @@ export function commonTraffic(a: Traffic, b: Traffic): Traffic | undefined {
   if (b.protocol === "all") return a;
   const [first, last] = [Math.max(a.first, b.first), Math.min(a.last, b.last)];
   if (a.protocol !== b.protocol || first > last) return undefined;
-  return (
-    [a, b].find((one) => one.first === first && one.last === last && one.name !== undefined) ??
-    narrower(a, first, last)
-  );
-}
-
-function narrower({ protocol }: Traffic, first: number, last: number): Traffic {
-  return { protocol, first, last };
+  const named = [a, b].find((one) => one.first === first && one.last === last && one.name !== undefined);
+  return named ?? { protocol: a.protocol, first, last };
 }
 
 /** Whether `outer` allows everything that `inner` allows. */

@@ -1,9 +1,8 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { PUBLIC_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
 import { holdKey, notHeld, ownPrompt } from "../../ssh-keys/hold-key";
 import { expandHome, needsAgent, readKey } from "../../ssh-keys/read-key";
 import { type HeldKey, ignoresAgents } from "../../ssh-keys/user-agents";
+import { writeWhole } from "../../system/write-whole";
 import { warn } from "../../terminal/print";
 import type { DeployedCluster, KeyAgent } from "../deployed-cluster";
 import { otherKeyFiles } from "./login";
@@ -33,8 +32,6 @@ async function agentFor(file: string): Promise<KeyAgent | undefined> {
 /** Writes the public key by which ssh and Terraform choose among the keys of an agent, where `agentIdentity` in the library expects it. */
 export function writeIdentity(keyFile: string, { line }: HeldKey): string {
   const file = expandHome(`~/${PUBLIC_KEYS_FOLDER}/${keyFile.replaceAll("/", "+")}.pub`);
-  fs.mkdirSync(path.dirname(file), { recursive: true });
-  fs.writeFileSync(`${file}.${process.pid}`, `${line}\n`);
-  fs.renameSync(`${file}.${process.pid}`, file);
+  writeWhole(file, `${line}\n`);
   return file;
 }

@@ -8,6 +8,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { HOST_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
+import { writeWhole } from "../../system/write-whole";
 import type { Login, Route } from "./login";
 
 export interface HostKey {
@@ -103,10 +104,7 @@ export function ownersOf({ fingerprint }: Pick<HostKey, "fingerprint">): string[
 
 /** Replaces a file in the folder of records at once, so that there is no moment in which any key would be trusted. */
 export function replaceFile(name: string, text: string): void {
-  const draft = recordFile(`.draft-${process.pid}`);
-  fs.mkdirSync(path.dirname(recordFile(name)), { recursive: true });
-  fs.writeFileSync(draft, text, { flush: true });
-  fs.renameSync(draft, recordFile(name));
+  writeWhole(recordFile(name), text, { flush: true });
 }
 
 /** @param place where the machine has listed all its keys. Without it, the next deploy adds the others */

@@ -3,11 +3,13 @@
  * itself. The sockets are in a folder for this user and this process of Terraform, so every run checks the keys again.
  */
 import { spawn } from "node:child_process";
-import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { succeeds } from "../../../lib/contracts/attempt";
+import { sha256 } from "../../../lib/contracts/hash";
 import { expandHome, textOf } from "../../ssh-keys/read-key";
+import { isAlive } from "../../terraform/interrupted-terraform";
 import type { Login, Route } from "./login";
 import { recordText } from "./records";
 import { CLOSE_LOGINS, LENT_LOGINS, type LentLogin, OPENING } from "./sharing";
@@ -65,7 +67,7 @@ export class Seat {
     const lent = this.group === 0 ? lentConnection(route.machine) : undefined;
     if (lent !== undefined) return lent;
     // The route has the name of the record, so a machine that replaces another at its address gets its own connection.
-    const hash = createHash("sha256").update(JSON.stringify(route)).digest("hex").slice(0, 12);
+    const hash = sha256(JSON.stringify(route)).slice(0, 12);
     const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
     const opener = `${socket}.opener`;
     // A session of this step may stay open until the next one has ended.
@@ -127,18 +129,4 @@ function isClaimed(file: string): boolean {
 
 function holderOf(file: string): number {
   return Number(textOf(file));
-}
-
-/** Whether a process of this user has this id. */
-export function isAlive(pid: number): boolean {
-  return pid > 0 && succeeds(() => process.kill(pid, 0));
-}
-
-function succeeds(action: () => unknown): boolean {
-  try {
-    action();
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -3,8 +3,7 @@ import * as path from "node:path";
 import { outputsInLocalState } from "../../stacks/local-state";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
-import { variableValue } from "../../terraform/stack-agent";
-import { variableArguments, type VariableOptions } from "../../terraform/variables";
+import { variableArguments, type VariableOptions, variableValue } from "../../terraform/variables";
 import { clusterOf, type DeployedCluster } from "../deployed-cluster";
 import { type ClusterOutput, ownOutputs, type StackOutputs } from "../outputs/cluster-outputs";
 

@@ -1,6 +1,8 @@
 import type { StepAccess } from "../../../lib/contracts/step-access";
+import { type StepInputs } from "../../../lib/contracts/step-inputs";
 import type { Machine } from "../ssh/machine";
 import { checkKeys } from "./host-keys";
+import { isAgentKey, requireInAgent } from "./keys";
 import { declaredOf, machinesOf } from "./machines";
 import { requireCurrentState } from "./mark-copy";
 
@@ -21,4 +23,18 @@ export async function connect(access: StepAccess, { checksHostKeys = false } = {
 /** The same for an access with a single machine. */
 export async function connectOne(...args: Parameters<typeof connect>): Promise<Machine> {
   return (await connect(...args))[0] as Machine;
+}
+
+/** Prepares Terraform's own connections, which come next: one or two to each machine, and more only where nothing else connects. */
+export async function checkHostKeys({ access }: StepInputs["check-host-keys"]): Promise<void> {
+  const all = machinesOf(access, { shares: false });
+  await checkKeys(all);
+  const bastionKey = all.bastion?.route.machine.keyFile;
+  // `sshConnection` in the library decides which keys Terraform asks the agent for.
+  const needsAll = bastionKey !== undefined && isAgentKey(bastionKey);
+  if (needsAll) requireInAgent(bastionKey);
+  for (const file of new Set(all.machines.map(({ route }) => route.machine.keyFile)))
+    if (needsAll || isAgentKey(file)) requireInAgent(file);
+  await requireCurrentState(access);
+  for (const machine of all.machines) await machine.awaitTurns(2);
 }

@@ -1,6 +1,7 @@
 /** Gets the private keys of a step into agents, or explains why one cannot be used. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { succeeds } from "../../../lib/contracts/attempt";
 import { holdKey, notHeld } from "../../ssh-keys/hold-key";
 import { expandHome, type Key, needsAgent, readKey, textOf } from "../../ssh-keys/read-key";
 import { findHeld, type HeldKey, USER_AGENTS_VARIABLE } from "../../ssh-keys/user-agents";
@@ -82,11 +83,8 @@ function fileProblem(file: string): string | undefined {
   if (found.isDirectory()) return "is a directory; name the private key in it";
   if (!found.isFile())
     return `is a pipe or a device, which can be read only once; save the key: (umask 077; cat ${word} >~/.ssh/NAME)`;
-  try {
-    fs.accessSync(real, fs.constants.R_OK);
-  } catch {
+  if (!succeeds(() => fs.accessSync(real, fs.constants.R_OK)))
     return `cannot be read; run: sudo chown "$USER" ${word}`;
-  }
   if ((found.mode & 0o077) === 0) return undefined;
   const copy = `(umask 077; mkdir -p ~/.ssh; cat ${word} >~/.ssh/${shellWord(path.basename(real))})`;
   const fix = IGNORES_CHMOD.includes(fs.statfsSync(real).type)

@@ -3,7 +3,7 @@ import { constants } from "node:os";
 import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
-import { checkHostKeys } from "./check-host-keys";
+import { checkHostKeys } from "./connect";
 import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";

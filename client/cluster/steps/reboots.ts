@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { progress } from "../../terminal/print";
+import { isAlive } from "../../terraform/interrupted-terraform";
 import type { Outcome } from "../ssh/machine";
-import { isAlive } from "../ssh/run-sharing";
 import { report } from "./report";
 import { terraformPid } from "./terraform-run";
 

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { type TerraformResource, TerraformStack } from "cdktf";
+import { resourcesOf } from "../../../../cli/deploy/summary/changes";
 import { HostCluster } from "../../../../lib";
 import { forgetLostSecret } from "../../../../cli/commands/recover/secret";
-import { resourcesOf } from "../../../../cli/deploy/unfinished-moves";
 import { StackRunner } from "../../../../client/terraform/stack-runner";
 import { type TerraformProject, terraformProject } from "../../../support/terraform";
 

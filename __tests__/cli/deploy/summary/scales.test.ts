@@ -1,9 +1,9 @@
+import { resourcesOf } from "../../../../cli/deploy/summary/changes";
 import { writeScale } from "../../../../machines/launcher/model/scale";
 import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
 import { serviceSpec } from "../../../../lib/mesos/workloads/task-definitions/task-spec";
 import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { scaledByHand } from "../../../../cli/deploy/summary/scales";
-import { resourcesOf } from "../../../../cli/deploy/unfinished-moves";
 import { importedCluster } from "../../../support/stacks";
 import { testTask } from "../../../support/task-spec";
 import { itemsOf, planOf, synthesized } from "./plans";

@@ -2,9 +2,9 @@ import { COMMANDS } from "../../../../machines/launcher/commands";
 import type { Command } from "../../../../machines/launcher/commands/command";
 import { routesFile } from "../../../../machines/launcher/routes/service-routes";
 import type { TaskSpec } from "../../../../lib/contracts/task-spec";
-import { changesOf, uploadOf } from "../../../../cli/deploy/summary/changes";
+import { type Change, changesOf } from "../../../../cli/deploy/summary/changes";
 import { agreed, type Answers } from "../../../../cli/deploy/summary/declarations";
-import { stepInput, stepsIn, type Template } from "../../../../client/stacks/template";
+import { provisionersIn, stepInput, stepsIn, type Template } from "../../../../client/stacks/template";
 import { TestHost } from "../../../launcher/support/test-host";
 import { evaluated, planOf, type PlanOptions } from "./plans";
 import { asDeploy } from "../../../launcher/support/as-deploy";
@@ -50,4 +50,10 @@ export class TestMaster extends TestHost {
   public async answers(): Promise<Answers> {
     return new Map([["demo", agreed([(await this.request("declarations", {})).result])]]);
   }
+}
+
+/** The text that Terraform uploads to a file whose path has this ending. */
+export function uploadOf({ block }: Change, ending: string): string | undefined {
+  const file = provisionersIn(block, "file").find(({ destination }) => String(destination).endsWith(ending));
+  return file?.content as string | undefined;
 }

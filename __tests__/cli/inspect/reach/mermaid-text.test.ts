@@ -1,4 +1,4 @@
-import { mermaidText } from "../../../../cli/inspect/reach";
+import { mermaidText } from "../../../../cli/inspect/reach/mermaid";
 
 describe("mermaidText", () => {
   it.each([

@@ -7,7 +7,7 @@ import {
 } from "../../../../cli/inspect/reach/traffic";
 
 function tcp(from: number | string, to = from): Traffic {
-  return readTraffic({ protocol: "tcp", from, to });
+  return readTraffic({ protocol: "tcp", from_port: from, to_port: to });
 }
 
 const all = readTraffic({ protocol: "-1" });
@@ -15,14 +15,14 @@ const named = tcp("${var.port}");
 
 describe("trafficText", () => {
   it.each([
-    [{ protocol: "tcp", from: 80, to: 80 }, "tcp 80"],
-    [{ protocol: "17", from: 6783, to: 6784 }, "udp 6783-6784"],
+    [{ protocol: "tcp", from_port: 80, to_port: 80 }, "tcp 80"],
+    [{ protocol: "17", from_port: 6783, to_port: 6784 }, "udp 6783-6784"],
     [{ protocol: "50" }, "esp"],
     [{ protocol: 50 }, "esp"],
-    [{ protocol: "-1", from: 0, to: 0 }, "all"],
+    [{ protocol: "-1", from_port: 0, to_port: 0 }, "all"],
     [{ protocol: "47" }, "47"],
-    [{ protocol: "icmp", from: -1, to: -1 }, "icmp"],
-    [{ protocol: "tcp", from: "${var.port}", to: "${var.port}" }, "tcp var.port"],
+    [{ protocol: "icmp", from_port: -1, to_port: -1 }, "icmp"],
+    [{ protocol: "tcp", from_port: "${var.port}", to_port: "${var.port}" }, "tcp var.port"],
   ])("formats %j as %s", (fields, text) => {
     expect(trafficText(readTraffic(fields))).toBe(text);
   });
@@ -33,7 +33,7 @@ describe("commonTraffic", () => {
     [tcp(80), tcp(80), "tcp 80"],
     [tcp(80), tcp(443), undefined],
     [tcp(0, 1023), tcp(80, 8080), "tcp 80-1023"],
-    [tcp(80), readTraffic({ protocol: "udp", from: 80, to: 80 }), undefined],
+    [tcp(80), readTraffic({ protocol: "udp", from_port: 80, to_port: 80 }), undefined],
     [all, tcp(80), "tcp 80"],
     [all, all, "all"],
     // which port it is, only Terraform knows: it may be any

@@ -77,7 +77,6 @@ export class Amendments {
       address: this.addressOf(taskName),
       mayComplete: this.specOf(taskName)?.mayComplete || undefined,
       mayMove: this.mayMove(taskName) || undefined,
-      // Last, because `reach` and `draw` read the rest of the line as the policy.
       policy: this.policies.of(taskName),
     };
   }

@@ -1,4 +1,4 @@
-import { plural } from "../../../lib/contracts/plural";
+import { plural } from "../../lib/contracts/plural";
 
 test("plural uses the singular only for 1", () => {
   expect([0, 1, 3].map((count) => plural(count, "master"))).toEqual(["0 masters", "1 master", "3 masters"]);
