@@ -1,9 +1,8 @@
 import type { TerraformStack } from "cdktf";
 import { MesosJob, MesosTask } from "../../lib";
-import { allResourcesOf, type Template } from "../../client/stacks/template";
-import { targetsBesideAgentCheck } from "../../client/terraform/agent-check";
+import { allResourcesOf, stepInput, type Template } from "../../client/stacks/template";
+import { targetsBesideAgentCheck } from "../../cli/deploy/agent-check";
 import type { Plan } from "../../client/terraform/plan";
-import { stepInput } from "../../client/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { configurationOf } from "../support/template";
 

@@ -3,7 +3,7 @@
  * builds and checks, and then the rest.
  */
 import { progress } from "../../client/terminal/print";
-import { checksBeforeRemovals, pendingChecks } from "../../client/terraform/agent-check";
+import { checksBeforeRemovals, pendingChecks } from "./agent-check";
 import type { Plan } from "../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 import { blockOf, dependenciesOf, withNeeds } from "./part/dependencies";

@@ -1,10 +1,12 @@
 /** Compares the tasks of an old cluster with those of the new program. */
+import { provisionersIn } from "../../client/stacks/template";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { LABELS, WORD_PREFIX } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
 import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { isFolderImage } from "../../lib/contracts/pin-format";
 import { shortHash } from "../../lib/contracts/short-hash";
+import { resourcesOf } from "../deploy/summary/changes";
 import { UNKNOWN } from "../deploy/summary/specs";
 import {
   graceIn,
@@ -18,6 +20,7 @@ import {
   VALUES_MARK,
 } from "./definitions";
 import type { StoredTask } from "./facts";
+import { type OldCluster } from "./plan";
 import { type DeclaredTask } from "./program";
 
 /** A task before and after the migration. */
@@ -217,4 +220,23 @@ function wasGuessed({ old, now }: Pair): boolean {
 function lackedDockerRules({ old, now }: Pair): boolean {
   const [before, after] = [old, now].map(({ definition }) => labelIn(definition, RESTART_LABEL));
   return isOfCompose(now) && before === undefined && after !== undefined;
+}
+
+/** Whether the migration turns TLS on, which is now the default on AWS. */
+export function getsTls({ name, renewal, facts, stacks }: OldCluster): boolean {
+  const joins = stacks
+    .flatMap(({ template }) => resourcesOf(template))
+    .flatMap((one) => (one.cluster === name ? provisionersIn(one.block, "file") : []))
+    .filter(({ destination }) => String(destination).endsWith("/join.env"));
+  const hasKey = joins.some(({ content }) => String(content).includes("TLS_AUTHORITY_KEY="));
+  return renewal === "machines" && !facts.hasTls && hasKey;
+}
+
+/** A refusal if some machines cannot follow. They keep their package of Mesos, so they would not join again. */
+export function tlsRefusals(cluster: OldCluster): string[] {
+  const hosts = cluster.facts.builtWithoutTls;
+  if (hosts.length === 0 || !getsTls(cluster)) return [];
+  return [
+    `the Mesos on ${hosts.join(", ")} was built without TLS, which the cluster would get; set 'tls' to false`,
+  ];
 }

@@ -93,3 +93,8 @@ export const MIGRATION_FOLDER = "/var/lib/cdktf-mesos/migration";
 export function archiveName({ id }: Pick<Container, "id">, path: string): string {
   return `${id}${encodeURIComponent(path)}.tar`;
 }
+
+/** The path of that file on its agent. */
+export function archivePath({ container, path }: { container: Container; path: string }): string {
+  return `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
+}

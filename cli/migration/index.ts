@@ -9,6 +9,7 @@ import { COMMAND } from "../../client/terminal/command-name";
 import { print, progress } from "../../client/terminal/print";
 import { TerraformFailure } from "../../client/terraform/run-terraform";
 import { closedGates } from "./gate";
+import { lockCluster } from "./scripts";
 import { Machines } from "./machines";
 import { currentLogin, findClusters, type FoundCluster, loginTo, userDataOf } from "./old-clusters";
 import { findOldStacks, type FoundStack } from "./old-stacks";
@@ -77,18 +78,13 @@ export async function migrate(
   const { stacks, clusters } = migration;
   migration.lines.forEach(print);
   requireNoRefusals(migration);
-  await confirm(
-    `Migrate ${clusters.map(({ plan }) => plan.name).join(" and ")}?`,
-    options,
-    session.stop.signal,
-  );
-  const results = new Results(
-    session,
-    stacks.map(({ runner }) => runner),
-  );
-  const works = stacks.map(({ stack, runner, planned }) => ({
-    stack,
-    work: new Stack({ session, options, runner, stack, shown: planned?.plan, hear: results.hear }),
+  const question = `Migrate ${clusters.map(({ plan }) => plan.name).join(" and ")}?`;
+  await confirm(question, options, session.stop.signal);
+  const runners = stacks.map(({ runner }) => runner);
+  const results = new Results(session, runners);
+  const works = stacks.map((one) => ({
+    stack: one.stack,
+    work: new Stack(session, options, one, results.hear),
   }));
   const running = clusters.flatMap(({ plan }) =>
     plan.renewal === "nothing" || plan.journal.length > 0 ? [] : plan,
@@ -97,16 +93,14 @@ export async function migrate(
     await work.tryBuilds(running.filter((plan) => plan.stacks.includes(stack)));
   const releases: (() => void)[] = [];
   try {
-    for (const { machines } of clusters) releases.push(await machines.lock());
+    for (const { machines } of clusters) releases.push(await lockCluster(machines.cluster));
     await migrateLocked(session, stacks, works);
   } finally {
     for (const release of releases) release();
   }
   // Terraform does not look at the services that an earlier run has started. A repair needs the present format, so this comes last.
-  await checkServices(
-    { ...session, names, options },
-    works.flatMap(({ work }) => work.deployed ?? []),
-  );
+  const deployed = works.flatMap(({ work }) => work.deployed ?? []);
+  await checkServices({ ...session, names, options }, deployed);
   print("The migration is done.");
   for (const { stack } of stacks) results.changed(stack.name);
   await results.print();
@@ -164,12 +158,12 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
   const hadReboots = JSON.stringify(home.state.outputs ?? {}).includes('"reboot_hours":"');
   return {
     plan,
-    machines: new Machines({
+    machines: new Machines(
       cluster,
-      current: () => currentLogin(project, found),
-      userData: userDataOf(found, login),
-      signal: stop.signal,
-    }),
+      () => currentLogin(project, found),
+      userDataOf(found, login),
+      stop.signal,
+    ),
     lines: planLines(plan, hadReboots ? undefined : output.reboot_hours),
     refusals: [...(isOwn ? await harmfulEdits(found) : []), ...plan.refusals],
   };

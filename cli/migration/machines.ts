@@ -19,22 +19,10 @@ import { print, progress, warn } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import type { Copy } from "./container-data";
 import type { Pair } from "./differences";
-import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
-import { lockCluster } from "./lock";
+import { archiveName, archivePath, type Facts, MIGRATION_FOLDER } from "./facts";
 import type { ClusterPlan } from "./plan";
 import { copiedSize } from "./plan-text";
 import { announced, onAll, runAsRoot, runScript } from "./scripts";
-
-/** Properties for `Machines`. */
-export interface MachinesProps {
-  /** The masters and agents that have been set up. */
-  readonly cluster: DeployedCluster;
-  /** Finds the cluster again, with the volumes that it has by then. */
-  readonly current: () => Promise<DeployedCluster>;
-  /** The user-data that the program declares for each machine on AWS, by its host. */
-  readonly userData: ReadonlyMap<string, CloudConfig>;
-  readonly signal: AbortSignal;
-}
 
 /** Scripts that correct the notes of an old host, so that the removal of Docker or of the node spares what belongs to its owner. */
 const HOST_CORRECTIONS = [
@@ -50,17 +38,23 @@ const REMOVE_FOLDER = `rmdir ${MIGRATION_FOLDER} ${posix.dirname(MIGRATION_FOLDE
 
 /** The work on the machines of one cluster. */
 export class Machines {
-  private readonly cluster: DeployedCluster;
   private readonly name: string;
 
-  constructor(private readonly props: MachinesProps) {
-    this.cluster = props.cluster;
-    this.name = props.cluster.name ?? "";
+  constructor(
+    /** The masters and agents that have been set up. */
+    public readonly cluster: DeployedCluster,
+    /** Finds the cluster again, with the volumes that it has by then. */
+    private readonly current: () => Promise<DeployedCluster>,
+    /** The user-data that the program declares for each machine on AWS, by its host. */
+    private readonly userData: ReadonlyMap<string, CloudConfig>,
+    private readonly signal: AbortSignal,
+  ) {
+    this.name = cluster.name ?? "";
   }
 
   /** Gives the masters the facts, and an empty journal. */
   public storeFacts(facts: Facts): Promise<void> {
-    this.props.signal.throwIfAborted();
+    this.signal.throwIfAborted();
     return this.onMasters(
       `${IN_FOLDER}; rm -rf journal launcher; cat >facts.json; sync facts.json .`,
       JSON.stringify(facts),
@@ -71,7 +65,7 @@ export class Machines {
   public async note(...steps: string[]): Promise<void> {
     // The first line break ends an entry that a power cut has left incomplete.
     await this.onMasters(`${IN_FOLDER}; cat >>journal; sync journal .`, `\n${steps.join("\n")}\n`);
-    this.props.signal.throwIfAborted();
+    this.signal.throwIfAborted();
   }
 
   /** Notes `HALTED`, stops the launchers, and saves their folders. No task starts afterwards. */
@@ -85,7 +79,7 @@ export class Machines {
   /** Ends all tasks, and copies folders out of their containers. */
   public endTasks(plan: ClusterPlan): Promise<void> {
     const { facts, copies, graceSec, renewal } = plan;
-    this.props.signal.throwIfAborted();
+    this.signal.throwIfAborted();
     const size = copies.length === 0 ? "" : `, and copying ${copiedSize(copies)} out of their containers`;
     return announced(`${this.name}: ending the tasks${size}`, async () => {
       if (renewal === "launcher")
@@ -106,14 +100,14 @@ export class Machines {
   public async retire(plan: ClusterPlan): Promise<void> {
     const { masters, agents } = this.cluster;
     const hosts = [...new Set([...masters, ...agents])];
-    this.props.signal.throwIfAborted();
+    this.signal.throwIfAborted();
     await this.retireLauncher(plan, "remove", `${FORMAT}`);
     if (plan.renewal !== "machines") return;
     await announced(
       `${this.name}: removing the old scripts and units from ${plural(hosts.length, "machine")}`,
       () => onAll(hosts, (host) => this.retireNode(host)),
     );
-    const onAws = hosts.filter((host) => this.props.userData.has(host));
+    const onAws = hosts.filter((host) => this.userData.has(host));
     if (onAws.length > 0)
       await announced(`${this.name}: running the new boot scripts`, () =>
         onAll(onAws, (host) => this.boot(host)),
@@ -127,9 +121,9 @@ export class Machines {
     return announced(
       `${this.name}: copying ${path} of ${name} (${size}) into the volume ${to?.volume}`,
       async () => {
-        const cluster = await this.props.current();
+        const cluster = await this.current();
         const volume = volumeNamed(cluster, to?.volume ?? "");
-        const archive = `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
+        const archive = archivePath({ container, path });
         // An empty file is the user's consent to go on without the data.
         if ((await onHost(cluster, host, `sudo find ${shellWord(archive)} -empty`)).stdout !== "") return;
         await holdingVolume(cluster, volume, { kind: "move" }, async (held) => {
@@ -152,19 +146,19 @@ export class Machines {
       return `if read -r task _ <${old.name}-${replica}.wanted; then echo ${text} >"$task.completion"; fi`;
     });
     const line = [`cd ${shellWord(facts.root)}/tasks`, ...writes, "sync --file-system ."].join("; ");
-    await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
+    await onAll((await this.current()).masters, (host) => runAsRoot(this.cluster, host, line));
   }
 
   /** Records that these services are no one-time steps. */
   public async markServers({ facts }: ClusterPlan, names: readonly string[]): Promise<void> {
     const [folder, marks] = [`${shellWord(facts.root)}/tasks`, names.map((name) => `${name}.served`)];
     const line = `mkdir -p -m 700 ${folder}; cd ${folder}; touch ${marks.join(" ")}; sync --file-system .`;
-    await onAll((await this.props.current()).masters, (host) => runAsRoot(this.cluster, host, line));
+    await onAll((await this.current()).masters, (host) => runAsRoot(this.cluster, host, line));
   }
 
   /** Gives a deployed service its former number of replicas. */
   public async scale({ old: { name, scale } }: Pair): Promise<void> {
-    const cluster = await this.props.current();
+    const cluster = await this.current();
     progress(`${this.name}: scaling ${name} to ${plural(scale ?? 0, "replica")}, as it was`);
     try {
       const numbers = { [name]: scale ?? 0 };
@@ -184,22 +178,20 @@ export class Machines {
    */
   public async cleanUp(plan: ClusterPlan, filled: readonly Copy[], isLast: boolean): Promise<void> {
     const { masters, agents } = this.cluster;
-    const fileOf = ({ container, path }: Copy) => `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
     // The launcher has dropped the earlier images of each service while it had no definition.
     const history = `for file in launcher/pins/*/history; do cp -an "$file" ${shellWord(plan.facts.root)}/"\${file#*/}" || true; done 2>/dev/null`;
     await this.onMasters(`${IN_FOLDER}; ${history}${isLast ? "; rm -rf launcher" : ""}`);
     await onAll(agents, (host) => {
-      const files = filled.filter(({ container }) => container.host === host).map(fileOf);
-      return runAsRoot(
-        this.cluster,
-        host,
-        `rm -f ${files.map(shellWord).join(" ")}${masters.includes(host) ? "" : `; ${REMOVE_FOLDER}`}`,
-      );
+      const files = filled.filter(({ container }) => container.host === host).map(archivePath);
+      const folder = masters.includes(host) ? "" : `; ${REMOVE_FOLDER}`;
+      return runAsRoot(this.cluster, host, `rm -f ${files.map(shellWord).join(" ")}${folder}`);
     });
     for (const copy of plan.copies) {
       const { name, host } = copy.container;
       if (copy.to === undefined && !plan.foreign.some((task) => task.name === name))
-        print(`no volume has taken ${copy.path} of ${name}; its copy stays on ${host}, in ${fileOf(copy)}`);
+        print(
+          `no volume has taken ${copy.path} of ${name}; its copy stays on ${host}, in ${archivePath(copy)}`,
+        );
     }
   }
 
@@ -208,15 +200,10 @@ export class Machines {
     return this.onMasters(`rm -f ${MIGRATION_FOLDER}/{facts.json,journal}; ${REMOVE_FOLDER}`);
   }
 
-  /** @returns a function that releases the lock */
-  public lock(): Promise<() => void> {
-    return lockCluster(this.cluster);
-  }
-
   private async retireNode(host: string): Promise<void> {
-    const { cluster, props } = this;
+    const { cluster } = this;
     const corrections = HOST_CORRECTIONS.map((file) => fs.readFileSync(file, "utf8")).join("\n");
-    if (!props.userData.has(host)) await runAsRoot(cluster, host, 'eval "$(cat)"', corrections);
+    if (!this.userData.has(host)) await runAsRoot(cluster, host, 'eval "$(cat)"', corrections);
     await runScript(cluster, host, ["retire-node"]);
     const printed = await runScript(cluster, host, ["remove-docker"]);
     if (printed !== "") progress(`${host}: ${printed.trim()}`);
@@ -224,7 +211,7 @@ export class Machines {
 
   /** Does what cloud-init does at the first boot. */
   private boot(host: string): Promise<void> {
-    const { files, command } = this.props.userData.get(host) as CloudConfig;
+    const { files, command } = this.userData.get(host) as CloudConfig;
     const unpacking = "base64 --decode | tar --extract --gzip --touch --no-same-owner --directory /";
     // An interrupted deploy must not end a run of apt.
     const boot = `${command.map(shellWord).join(" ")} &>${MIGRATION_FOLDER}/boot.log || { tail ${MIGRATION_FOLDER}/boot.log; exit 1; }`;

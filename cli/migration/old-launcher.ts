@@ -33,10 +33,6 @@ const SCRIPTS: Scripts = {
   },
   declarations: async (run) => parsed(await run(launcherScript("list-declarations"))),
   pins: async (run) => parsed(await run(launcherScript("list-pins"))),
-  "hand-over": async (run, { isLast }) =>
-    linesOf(await run(launcherScript("hand-over", ...(isLast ? ["--last"] : [])))).map((line) =>
-      parsed(line),
-    ),
   pause: async (run, { name }) => void (await run(launcherScript("pause-service", shellWord(name)))),
   resume: async (run, { name }) => void (await run(launcherScript("resume-service", shellWord(name)))),
   async "await-service"(run, { name, limitSec }) {

@@ -3,17 +3,12 @@ import { COMMAND } from "../../client/terminal/command-name";
 import { containerData } from "./container-data";
 import type { Facts } from "./facts";
 import { READY } from "./journal";
-import { type ClusterPlan, declaredOn, type OldStack, planCluster, type Renewal } from "./plan";
+import { type ClusterPlan, declaredOn, type OldCluster, planCluster, type Renewal } from "./plan";
 import type { DeclaredTask } from "./program";
 import { hasPresentFormat, isNode, readFacts, storedProgress, type Survey } from "./read-facts";
 
-/** A cluster with its old stacks. */
-export interface Surveyed {
-  readonly name: string;
-  /** Whether one of these stacks creates its machines. */
-  readonly isOwn: boolean;
-  readonly stacks: readonly OldStack[];
-}
+/** A cluster with its old stacks. `isOwn` says whether one of them creates its machines. */
+export type Surveyed = Pick<OldCluster, "name" | "stacks"> & { readonly isOwn: boolean };
 
 /** Gives the KiB in some folders of an agent's containers, undefined for each that is missing, and then the KiB that are free. */
 export type Measure = (

@@ -3,7 +3,7 @@ import { printable } from "../../client/terminal/printable";
 import type { Copy } from "./container-data";
 import { type ClusterPlan, hasScaledAgents } from "./plan";
 import { sizeOf } from "./saved-data";
-import { getsTls } from "./tls";
+import { getsTls } from "./differences";
 
 const DOWNTIME = {
   machines:

@@ -10,6 +10,7 @@ import {
   mayComplete,
   misreadings,
   type Pair,
+  tlsRefusals,
 } from "./differences";
 import type { Facts, StoredTask } from "./facts";
 import { taskEntry } from "./journal";
@@ -17,7 +18,6 @@ import { missingAccess, missingLinks } from "./links";
 import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
 import { savedData } from "./saved-data";
 import { instancesIn, type StoredState, valueIn } from "./state";
-import { tlsRefusals } from "./tls";
 
 /**
  * What is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,

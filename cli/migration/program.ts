@@ -6,13 +6,14 @@ import type { Amendment } from "../../lib/contracts/amendment-format";
 import { type DataMount, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
+import { type TaskSummary } from "../../lib/contracts/summary-format";
 import { taskInfo } from "../../lib/contracts/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { stepInput } from "../../client/stacks/template";
 import { resourcesOf } from "../deploy/summary/changes";
 import { UNKNOWN } from "../deploy/summary/specs";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
-import { clusterSummaries, type Task } from "../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../client/stacks/cluster-summary";
 import { mentionedHosts } from "./mentioned-hosts";
 
 /** A synthesized stack. */
@@ -90,7 +91,7 @@ export function declaredTasks(stack: ProgramStack, cluster: string): DeclaredTas
   });
 }
 
-function mountsOf(summary: Task | undefined, { container }: Partial<TaskInfo>): DataMount[] {
+function mountsOf(summary: TaskSummary | undefined, { container }: Partial<TaskInfo>): DataMount[] {
   const isReadOnly = (at: string) =>
     container?.volumes?.some(({ container_path, mode }) => container_path === at && mode === "RO");
   return (summary?.volumes ?? [])

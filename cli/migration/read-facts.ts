@@ -4,7 +4,7 @@ import { FORMAT, FORMAT_FILE } from "../../lib/contracts/format";
 import { parsed } from "../../lib/contracts/attempt";
 import {
   type Agent,
-  archiveName,
+  archivePath,
   type Connection,
   type Container,
   type Facts,
@@ -70,9 +70,7 @@ export function storedProgress({ masters, agents }: Survey): { facts: Facts; jou
 
 /** An agent on AWS gets another address when it is stopped and started. */
 function atItsCopies(container: Container, agents: Survey["agents"]): Container {
-  const copies = Object.keys(container.folders).map(
-    (path) => `${MIGRATION_FOLDER}/${archiveName(container, path)}`,
-  );
+  const copies = Object.keys(container.folders).map((path) => archivePath({ container, path }));
   const [host = container.host] = [...agents].find(([, files]) => copies.some((one) => one in files)) ?? [];
   return { ...container, host };
 }

@@ -3,7 +3,7 @@ import { VOLUME_TAG } from "../../lib/contracts/aws-tags";
 import { type Block, resourcesOf } from "../../client/stacks/template";
 import type { Copy } from "./container-data";
 import { isWithin } from "./definitions";
-import { archiveName, type Facts, MIGRATION_FOLDER } from "./facts";
+import { archivePath, type Facts } from "./facts";
 import { filledEntry, isFilled, taskEntry } from "./journal";
 import { type OldCluster } from "./plan";
 import type { DeclaredTask } from "./program";
@@ -60,7 +60,7 @@ export function savedData(
 function lostText({ container, path }: Copy): string {
   return (
     `the copy of ${path} of ${container.name} was on ${container.host}, which is no agent any more. To go on without that data, ` +
-    `run on any agent: sudo install -D /dev/null ${MIGRATION_FOLDER}/${archiveName(container, path)}`
+    `run on any agent: sudo install -D /dev/null ${archivePath({ container, path })}`
   );
 }
 

@@ -1,9 +1,9 @@
 /** Runs the scripts in `bin` and other commands on machines, as root. */
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { type DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { onHost } from "../../client/cluster/ssh/run";
-import { feed, startScript } from "../../client/cluster/ssh/stream";
+import { feed, startScript, streamOn } from "../../client/cluster/ssh/stream";
 import { progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 
@@ -59,4 +59,38 @@ export async function announced<T>(text: string, work: () => Promise<T>): Promis
     REMINDER_SEC * 1000,
   );
   return work().finally(() => clearInterval(reminder));
+}
+
+/** The lock ends with its input, or after this many seconds without a line, as when the connection is lost. */
+const SILENCE_SEC = 90;
+const HOLD = `echo locked; while read -r -t ${SILENCE_SEC}; do :; done`;
+const LOCK = `sudo flock --wait 10 /run/cdktf-mesos-migration-deploy.lock bash -c '${HOLD}'`;
+
+/**
+ * Keeps two deploys from migrating a cluster at once, by a lock on the first master. Terraform locks a state only during each apply.
+ *
+ * @returns a function that releases it
+ * @throws Error if another deploy has it
+ */
+export async function lockCluster(cluster: DeployedCluster): Promise<() => void> {
+  const master = cluster.masters[0] ?? "";
+  const { input, output, ended, kill } = streamOn(cluster, master, LOCK);
+  const { done } = await output[Symbol.asyncIterator]()
+    .next()
+    .catch(() => ({ done: true }));
+  if (done !== true) {
+    const alive = setInterval(() => input.write("\n"), (SILENCE_SEC / 6) * 1000);
+    return () => {
+      clearInterval(alive);
+      input.end();
+      kill();
+    };
+  }
+  const reason = await ended.then(
+    () => "",
+    (error: Error) => error.message,
+  );
+  throw new Error(
+    `another deploy is migrating ${cluster.name}, or its first master does not answer (${reason}); the lock of a deploy that has lost its connection ends within ${SILENCE_SEC} seconds`,
+  );
 }

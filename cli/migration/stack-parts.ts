@@ -2,9 +2,8 @@
 import { USER_DATA_TAG, userDataChecksum } from "../../lib/contracts/aws-tags";
 import { dependenciesOf, withDependents } from "../deploy/part/dependencies";
 import { type Change, resourcesOf } from "../deploy/summary/changes";
-import { constructPaths } from "../../client/stacks/construct-paths";
+import { constructPaths, metadataOf } from "../../client/stacks/resource-metadata";
 import { clusterSummaries } from "../../client/stacks/cluster-summary";
-import { metadataOf } from "../../client/stacks/resource-metadata";
 import { changeSteps, type Block, blocksOf, listOf, type Template } from "../../client/stacks/template";
 import { declaredUserData } from "../../client/stacks/user-data";
 import type { Plan } from "../../client/terraform/plan";

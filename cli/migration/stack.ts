@@ -9,13 +9,13 @@ import { type ApplyOptions, applyPlan, confirm } from "../deploy/apply";
 import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
 import { print, progress } from "../../client/terminal/print";
-import type { Plan } from "../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 import { resourcesOf } from "../deploy/summary/changes";
 import type { Pair } from "./differences";
 import { gatesOf, throughGates } from "./gate";
+import { type FoundStack } from "./old-stacks";
 import { deletedBy, otherLines } from "./other-edits";
-import type { ClusterPlan, OldStack } from "./plan";
+import type { ClusterPlan } from "./plan";
 import {
   besideTasks,
   newImages,
@@ -27,18 +27,6 @@ import {
 import { instancesIn, storedState } from "./state";
 import { Builder } from "../../client/cluster/steps/builder";
 
-/** Properties for `Stack`. */
-export interface StackProps {
-  readonly session: Session;
-  readonly options: ApplyOptions;
-  readonly runner: StackRunner;
-  readonly stack: OldStack;
-  /** The plan that was shown, if the stack could be planned before the others. */
-  readonly shown?: Plan;
-  /** Called with each line of an apply. */
-  readonly hear: (line: string) => void;
-}
-
 /** The work with Terraform on one stack. */
 export class Stack {
   /** The stack with the plan that has started its tasks in this run. */
@@ -46,9 +34,15 @@ export class Stack {
   private readonly runner: StackRunner;
   private readonly signal: AbortSignal;
 
-  constructor(private readonly props: StackProps) {
-    this.runner = throughGates(props.runner, "running");
-    this.signal = props.session.stop.signal;
+  constructor(
+    private readonly session: Session,
+    private readonly options: ApplyOptions,
+    private readonly found: FoundStack,
+    /** Called with each line of an apply. */
+    private readonly hear: (line: string) => void,
+  ) {
+    this.runner = throughGates(found.runner, "running");
+    this.signal = session.stop.signal;
   }
 
   /** Builds the images that these clusters lack, on this computer only. */
@@ -67,7 +61,7 @@ export class Stack {
 
   /** Keeps a copy of the state on this computer. A later run keeps the copy of the first. */
   public async saveState(): Promise<void> {
-    const { name, state } = this.props.stack;
+    const { name, state } = this.found.stack;
     const file = path.join(os.homedir(), ".cdktf-mesos/migrated-states", `${name}-${state.lineage}.tfstate`);
     if (fs.existsSync(file)) return;
     writeWhole(file, JSON.stringify(state), { mode: 0o600 });
@@ -101,7 +95,7 @@ export class Stack {
       )
       .map(({ address }) => address);
     progress(`${runner.name}: setting up all but the tasks`);
-    const scope = { targets: besideTasks(runner.template, this.props.shown), replaced: groups };
+    const scope = { targets: besideTasks(runner.template, this.found.planned?.plan), replaced: groups };
     await this.apply(runner.planVariant(withRenewedMachines(runner.template, plans), scope, signal));
   }
 
@@ -127,7 +121,7 @@ export class Stack {
   }
 
   public async recordFormat(): Promise<void> {
-    const runner = throughGates(this.props.runner, "done");
+    const runner = throughGates(this.found.runner, "done");
     const gates = gatesOf(runner.template).map(({ address }) => address);
     progress(`${runner.name}: recording the format`);
     await this.apply(runner.plan(false, this.signal, [], gates), [], runner);
@@ -139,14 +133,14 @@ export class Stack {
     plans: readonly ClusterPlan[] = [],
     runner = this.runner,
   ): Promise<void> {
-    const { session, options, hear } = this.props;
+    const { session, options, hear, found } = this;
     const pins = plans.flatMap(({ facts }) =>
       facts.tasks.flatMap(({ name, pin }) => (pin ? { name, ...pin } : [])),
     );
     try {
       const planned = await planning;
       this.signal.throwIfAborted();
-      if (deletedBy(planned.plan).some((address) => !deletedBy(this.props.shown).includes(address))) {
+      if (deletedBy(planned.plan).some((address) => !deletedBy(found.planned?.plan).includes(address))) {
         otherLines(planned).forEach(print);
         await confirm("The plan of the migration did not show all of this. Go on?", options, this.signal);
       }

@@ -8,7 +8,7 @@ import type { ClusterPlan, OldStack } from "./plan";
 import { savedFolders } from "./saved-data";
 import { type Stack } from "./stack";
 
-export type MachineWork = Omit<Machines, "lock">;
+export type MachineWork = Omit<Machines, "cluster">;
 export type StackWork = Omit<Stack, "deployed" | "tryBuilds">;
 
 /** A cluster under migration. */

@@ -1,12 +1,6 @@
 import type * as format from "../../lib/contracts/summary-format";
 import type { Template } from "./template";
 
-/** Agents of the same kind. */
-export type AgentKind = format.AgentSummary;
-
-/** A task of a cluster. */
-export type Task = format.TaskSummary;
-
 /** A summary after the synth, where a list of networks may be a Terraform expression. */
 export interface ClusterSummary extends Omit<format.ClusterSummary, "routerCidrs" | "open"> {
   readonly routerCidrs?: unknown;

@@ -15,3 +15,27 @@ export function metadataOf(template: Template): ReadonlyMap<string, ResourceMeta
 export function composeServices(template: Template): OutlinedService[] {
   return Object.values((template["//"]?.mesos_compose ?? {}) as Record<string, OutlinedService[]>).flat();
 }
+
+/** Makes a function that adds the path of its construct to the first address in a line of Terraform's output, as cdktf does. */
+export function withConstructPaths(template: Template): (line: string) => string {
+  const paths = constructPaths(template);
+  return (line) =>
+    line.replace(/\b[a-z][a-z0-9_]*\.[\w-]+/, (address) =>
+      paths.has(address) ? `${address} (${paths.get(address)})` : address,
+    );
+}
+
+/** The path of each resource's construct below its stack, by the resource's address. */
+export function constructPaths(template: Template): Map<string, string> {
+  return new Map(
+    allResourcesOf(template).flatMap(({ address, args }) => {
+      const path = pathOf(args);
+      return path === undefined ? [] : [[address, path.slice(path.indexOf("/") + 1)] as const];
+    }),
+  );
+}
+
+/** The path of a resource's construct. */
+export function pathOf(args: Block): string | undefined {
+  return (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path;
+}

@@ -5,6 +5,10 @@ import * as path from "node:path";
 export function writeWhole(file: string, text: string, options: { mode?: number; flush?: true } = {}): void {
   const draft = path.join(path.dirname(file), `.draft-${process.pid}`);
   fs.mkdirSync(path.dirname(file), { recursive: true, mode: options.mode && 0o700 });
-  fs.writeFileSync(draft, text, options);
-  fs.renameSync(draft, file);
+  try {
+    fs.writeFileSync(draft, text, options);
+    fs.renameSync(draft, file);
+  } finally {
+    fs.rmSync(draft, { force: true });
+  }
 }

@@ -1,13 +1,7 @@
 /** Terraform normalizes Unicode in every value that it reads. This lets a secret with decomposed letters reach its task unchanged. */
-import * as fs from "node:fs";
 import { EXACT_SECRETS, exactSecret } from "../../lib/contracts/terraform-names";
 import type { Template } from "../stacks/template";
-
-/** An assignment in a file of variables, in HCL or in JSON. Its value is a quoted text or a heredoc. */
-const ASSIGNMENT =
-  /(?:^|[{,])\s*"?(?<name>[\w-]+)"?\s*[=:]\s*(?:"(?<quoted>(?:[^"\\\n]|\\.)*)"|<<(?<indent>-?)(?<end>[\w-]+)\r?\n(?<lines>[^]*?)^[ \t]*\k<end>\r?$)/gm;
-
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", f: "\f" };
+import { givenValues } from "./variables";
 
 /**
  * The environment variable with the original of each value that Terraform would change; empty if there is none.
@@ -51,44 +45,6 @@ export function refuseChangedSecrets(
   );
 }
 
-/** Later values override earlier ones, as in Terraform. */
 function decomposed(args: readonly string[], env: NodeJS.ProcessEnv): [name: string, value: string][] {
-  const ofEnvironment = Object.entries(env).flatMap(([name, value = ""]): [string, string][] =>
-    name.startsWith("TF_VAR_") ? [[name.slice("TF_VAR_".length), value]] : [],
-  );
-  const ofArguments = args.flatMap((arg, index): [string, string][] => {
-    const [, option, given = args[index + 1] ?? ""] = /^--?(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
-    if (option === "var-file") return assignmentsIn(given);
-    const [, name, value = ""] = /^([\w-]+)=(.*)/s.exec(given) ?? [];
-    return option === "var" && name !== undefined ? [[name, value]] : [];
-  });
-  return [...new Map([...ofEnvironment, ...ofArguments])].filter(
-    ([, value]) => value !== value.normalize("NFC"),
-  );
-}
-
-function assignmentsIn(file: string): [string, string][] {
-  // Terraform reports a missing file, and must be the first to read a pipe.
-  if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) return [];
-  return [...fs.readFileSync(file, "utf8").matchAll(ASSIGNMENT)].map(
-    ({ groups: { name = "", quoted, indent, lines = "" } = {} }) => {
-      const text = quoted === undefined ? (indent ? unindented(lines) : lines) : unescaped(quoted);
-      return [name, file.endsWith(".json") ? text : text.replace(/([$%])\1\{/g, "$1{")];
-    },
-  );
-}
-
-function unescaped(text: string): string {
-  return text.replace(
-    /\\(?:u(\p{AHex}{4})|U(00\p{AHex}{6})|(.))/gu,
-    (all, short?: string, long?: string, sign = "") => {
-      const code = Number.parseInt(short ?? long ?? "", 16);
-      return code <= 0x10ffff ? String.fromCodePoint(code) : (ESCAPES[sign as string] ?? all.slice(1));
-    },
-  );
-}
-
-function unindented(lines: string): string {
-  const width = Math.min(...(lines.match(/^[ \t]*(?=\S)/gm) ?? [""]).map(({ length }) => length));
-  return lines.replace(new RegExp(`^[ \\t]{${width}}`, "gm"), "");
+  return [...givenValues(args, env)].filter(([, value]) => value !== value.normalize("NFC"));
 }

@@ -4,24 +4,27 @@ import * as path from "node:path";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { originalTerraform, terraformProgram } from "./provide-terraform";
 
-/** A Terraform that refuses to deploy or destroy stacks that log in to machines. */
-export interface GuardedTerraform {
-  /** Environment variables through which commands and `cdktf` find it. */
-  readonly env: Readonly<Record<string, string>>;
-  remove(): void;
-}
-
-/** Creates a wrapper for the Terraform, or OpenTofu, that the environment selects. */
-export function guardTerraform(): GuardedTerraform {
+/**
+ * Wraps the Terraform, or OpenTofu, that the environment selects, so that it refuses to deploy or destroy stacks that log in to machines.
+ *
+ * @returns `env`, through which commands and `cdktf` find it
+ */
+export function guardTerraform(): { env: Record<string, string>; remove(): void } {
   const binary = terraformProgram(process.env);
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-terraform-"));
   const name = path.basename(binary);
-  const check = [process.execPath, "--require", require.resolve("tsx/cjs")];
+  const check = [
+    process.execPath,
+    "--require",
+    require.resolve("tsx/cjs"),
+    path.join(__dirname, "refuse-connections.ts"),
+  ];
   const lines = [
     "#!/usr/bin/env bash",
-    `PROGRAM=${shellWord(originalTerraform())}`,
-    `CHECK=(${[...check, path.join(__dirname, "refuse-connections.ts")].map(shellWord).join(" ")})`,
-    `source ${shellWord(path.join(__dirname, "bin/guarded-terraform.sh"))}`,
+    "set -euo pipefail",
+    `source ${shellWord(path.join(__dirname, "bin/terraform-arguments.sh"))}`,
+    `case $(subcommand "$@") in apply | destroy) ${check.map(shellWord).join(" ")} "$(folder "$@")" ;; esac`,
+    `exec ${shellWord(originalTerraform())} "$@"`,
   ];
   fs.writeFileSync(path.join(folder, name), `${lines.join("\n")}\n`, { mode: 0o755 });
   return {

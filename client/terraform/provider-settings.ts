@@ -1,7 +1,7 @@
 /** Reads from a synthesized stack how the AWS provider of a resource logs in. */
 import { type Block, blocksOf, type Template } from "../stacks/template";
 import { warn } from "../terminal/print";
-import { variableArguments, variableValue } from "./variables";
+import { variableArguments, withVariables } from "./variables";
 
 /** The settings of an AWS provider. Each is absent if the provider lacks it, or only Terraform can compute it. */
 export interface ProviderSettings {
@@ -66,15 +66,9 @@ export function providerSettings(template: Template, address: string): ProviderS
 
 /** A text, or the last of a list, with the values of its variables. */
 function settingOf(block: Block, name: string, template: Template): string | undefined {
-  const args = [
-    ...variableArguments(process.cwd(), template, {}),
-    // --var and --var-file of the running command
-    ...process.argv.map((arg) => arg.replace(/^--var/, "-var")),
-  ];
-  const text = String([block[name]].flat().at(-1) ?? "").replace(
-    /\$\{var\.([\w-]+)\}/g,
-    (whole, variable: string) => variableValue(variable, template, args) ?? whole,
-  );
+  // with --var and --var-file of the running command
+  const args = [...variableArguments(process.cwd(), template, {}), ...process.argv];
+  const text = withVariables(String([block[name]].flat().at(-1) ?? ""), template, args);
   if (!text.includes("${")) return text || undefined;
   const isUnsetVariable = /^\$\{var\.[\w-]+\}$/.test(text);
   if (!isUnsetVariable && name !== "region")

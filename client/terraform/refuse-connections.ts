@@ -13,7 +13,7 @@ const REMOTE = ["file", "remote-exec"];
  * @param folder of the synthesized stack
  * @returns undefined if no resource logs in to a machine
  */
-export function refusalOf(folder: string): string | undefined {
+function refusalOf(folder: string): string | undefined {
   if (!hasStack(folder)) return undefined;
   const [first, ...others] = allResourcesOf(readStack(folder)).filter(logsIn);
   if (first === undefined) return undefined;
@@ -30,10 +30,8 @@ function logsIn({ args }: TemplateResource): boolean {
   return blocksOf(args.provisioner).some((one) => REMOTE.some((type) => type in one));
 }
 
-if (require.main === module) {
-  const refusal = refusalOf(process.argv[2] ?? ".");
-  if (refusal !== undefined) {
-    process.stderr.write(`Error: ${refusal}\n`);
-    process.exitCode = 1;
-  }
+const refusal = refusalOf(process.argv[2] ?? ".");
+if (refusal !== undefined) {
+  process.stderr.write(`Error: ${refusal}\n`);
+  process.exitCode = 1;
 }

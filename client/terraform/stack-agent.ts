@@ -11,7 +11,7 @@ import {
 } from "../ssh-keys/user-agents";
 import { metadataOf } from "../stacks/resource-metadata";
 import type { Template } from "../stacks/template";
-import { variableValue } from "./variables";
+import { withVariables } from "./variables";
 
 /** A run of Terraform that may log in to machines. */
 export interface AgentOptions {
@@ -52,11 +52,5 @@ export async function agentEnvironment(
 /** The paths of the keys that the library's scripts get. Expressions other than variables stay as they are. */
 export function keyFilesOf(template: Template, args: readonly string[]): string[] {
   const written = [...metadataOf(template).values()].flatMap(({ keyFiles = [] }) => keyFiles);
-  const files = [...new Set(written)].map((file) =>
-    file.replace(
-      /\$\{var\.([\w-]+)\}/g,
-      (whole, name: string) => variableValue(name, template, args) ?? whole,
-    ),
-  );
-  return [...new Set(files)];
+  return [...new Set([...new Set(written)].map((file) => withVariables(file, template, args)))];
 }

@@ -8,7 +8,7 @@ import { synthesizeOnce } from "../stacks/current-stacks";
 import { isInitialized } from "../stacks/data-folder";
 import { useFolder } from "../stacks/folder-lock";
 import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
-import { StackSnapshot } from "../stacks/stack-snapshot";
+import { watchStack } from "../stacks/stack-snapshot";
 import { allResourcesOf, stepInput, type Template } from "../stacks/template";
 import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
@@ -75,7 +75,10 @@ const PLAIN = ["-input=false", "-no-color"];
 /** The last `init` that was begun. They take turns, because a plugin cache is not safe for several at once. */
 let lastInit: Promise<unknown> = Promise.resolve();
 
-/** Runs Terraform for a synthesized stack: it reads the state, makes a plan, and applies exactly that plan. */
+/**
+ * Runs Terraform for a synthesized stack: it reads the state, makes a plan, and applies exactly that plan.
+ * Its methods throw `TerraformFailure`, and those without a `signal` an Error after Ctrl-C.
+ */
 export class StackRunner {
   /**
    * The runner for a command outside of a deploy's session. It synthesizes the project, unless this process has done or skipped that.
@@ -100,7 +103,6 @@ export class StackRunner {
 
   public readonly folder: string;
   public readonly template: Template;
-  private readonly snapshot: StackSnapshot;
   private planFolder?: string;
   private variantFolder?: string;
   private agent?: Record<string, string>;
@@ -111,17 +113,16 @@ export class StackRunner {
     private readonly project: string,
     public readonly name: string,
     private readonly options: RunnerOptions = {},
-    snapshot?: StackSnapshot,
+    private readonly requireUnchanged = watchStack(path.resolve(stackFolder(project, name))),
   ) {
     this.folder = path.resolve(stackFolder(project, name));
     this.template = readStack(this.folder);
-    this.snapshot = snapshot ?? new StackSnapshot(this.folder);
   }
 
   /** A runner of the same stack, whose Terraform gets these environment variables too. */
   public withEnvironment(more: Readonly<Record<string, string>>): StackRunner {
     const environment = { ...this.options.environment, ...more };
-    return new StackRunner(this.project, this.name, { ...this.options, environment }, this.snapshot);
+    return new StackRunner(this.project, this.name, { ...this.options, environment }, this.requireUnchanged);
   }
 
   /** Whether it has services, which new masters must get too. */
@@ -138,7 +139,6 @@ export class StackRunner {
    * Runs a command that changes nothing, after `init` if that is needed.
    *
    * @returns the lines of its standard output
-   * @throws TerraformFailure; Error after Ctrl-C
    */
   public read(command: string, ...rest: string[]): Promise<readonly string[]> {
     return untilStopped(command, async ({ signal }) => {
@@ -148,20 +148,12 @@ export class StackRunner {
     });
   }
 
-  /**
-   * Reads the state.
-   *
-   * @throws TerraformFailure; Error after Ctrl-C
-   */
+  /** Reads the state. */
   public async state<T>(): Promise<T> {
     return jsonIn<T>(await this.read("show", "-json", "-no-color"));
   }
 
-  /**
-   * Makes a plan outside of a session, calls `use` with it, and discards it afterwards.
-   *
-   * @throws TerraformFailure; Error after Ctrl-C
-   */
+  /** Makes a plan outside of a session, calls `use` with it, and discards it afterwards. */
   public async withPlan<T>(
     { targets, replaced }: PlanScope,
     use: (planned: PlannedStack) => T | Promise<T>,
@@ -185,7 +177,6 @@ export class StackRunner {
    * Runs `init` if it has never run here, or not since the states were moved.
    *
    * @returns whether it was needed
-   * @throws TerraformFailure
    */
   public async prepare(signal: AbortSignal): Promise<boolean> {
     if (!isInitialized(this.folder) || this.isMoving) await this.init(signal);
@@ -222,7 +213,6 @@ export class StackRunner {
    *
    * @param targets the only resources to plan, with those that they need
    * @param replaced resources to replace, even if they have not changed
-   * @throws TerraformFailure
    */
   public async plan(
     destroys: boolean,
@@ -240,7 +230,7 @@ export class StackRunner {
     // The stacks that it reads drop the outputs for it when it leaves the program. Its own state still has their values.
     if (run.code === 1 && destroys && /remote[_ ]state/.test(run.errors.join(" ")) && this.options.isRemoved)
       run = await this.runAfterInit([...args, "-refresh=false"], signal);
-    this.snapshot.requireUnchanged();
+    this.requireUnchanged();
     if (run.code !== 0 && run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
     const unchanged = { name, folder, template, lines: run.output };
     // A wrapper around Terraform may turn the exit code for changes into 0. Reading the plan takes seconds.
@@ -250,11 +240,7 @@ export class StackRunner {
     return run.code === CHANGES || hasChanges(shown) ? { ...unchanged, plan: shown } : unchanged;
   }
 
-  /**
-   * Makes a plan from a changed copy of the stack. A saved plan contains its configuration, so `apply` needs no copy.
-   *
-   * @throws TerraformFailure
-   */
+  /** Makes a plan from a changed copy of the stack. A saved plan contains its configuration, so `apply` needs no copy. */
   public async planVariant(
     template: Template,
     { targets, replaced }: PlanScope,
@@ -290,7 +276,7 @@ export class StackRunner {
    * @throws TerraformFailure, also after an interrupt; Error if another synth has changed the stack
    */
   public async apply({ resource_changes: changes = [] }: Plan, options: StackRun): Promise<void> {
-    this.snapshot.requireUnchanged();
+    this.requireUnchanged();
     const scripts = changes.filter(
       ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
     );

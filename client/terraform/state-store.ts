@@ -28,17 +28,16 @@ export interface StateStoreOptions {
 /** Backends that keep the lineage of their first state, or refuse to change it afterwards. */
 const OWN_LINEAGE = ["local", "remote", "cloud"];
 
-/** The states in a backend. Terraform reaches them from a temporary folder that has only the backend, so it needs no providers. */
+/**
+ * The states in a backend. Terraform reaches them from a temporary folder that has only the backend, so it needs no providers.
+ * Its methods throw `TerraformFailure`.
+ */
 export class StateStore {
   private scratch?: string;
 
   constructor(private readonly options: StateStoreOptions) {}
 
-  /**
-   * Reads the state of each workspace that has one.
-   *
-   * @throws TerraformFailure
-   */
+  /** Reads the state of each workspace that has one. */
   public async read(): Promise<Map<string, State>> {
     const { folder, backend } = this.options;
     const files = backend.type === "local" ? localStateFiles(folder, backend) : undefined;
@@ -52,11 +51,7 @@ export class StateStore {
     return states;
   }
 
-  /**
-   * Lists the workspaces; undefined if the backend has room for only one state.
-   *
-   * @throws TerraformFailure
-   */
+  /** Lists the workspaces; undefined if the backend has room for only one state. */
   public async workspaces(): Promise<string[] | undefined> {
     const run = await this.attempt(["workspace", "list"]);
     if (run.errors.join(" ").includes("workspaces not supported")) return undefined;
@@ -67,7 +62,6 @@ export class StateStore {
    * Writes a state. Terraform locks the one that is there, and refuses to replace another lineage or a newer serial.
    *
    * @param isFirst whether the workspace has no state yet
-   * @throws TerraformFailure
    */
   public async write(workspace: string, state: State, isFirst: boolean): Promise<void> {
     const push = async (pushed: State) =>
@@ -144,11 +138,7 @@ export class StateStore {
   }
 }
 
-/**
- * Reads the states in a backend, by workspace.
- *
- * @throws TerraformFailure
- */
+/** Reads the states in a backend, by workspace. */
 export async function readStates(options: StateStoreOptions): Promise<Map<string, State>> {
   const store = new StateStore(options);
   return store.read().finally(() => store.close());

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
-import { textOf } from "../ssh-keys/read-key";
+import { decodeText } from "../../lib/contracts/text-file";
 import { type Template } from "../stacks/template";
 
 /** Values for Terraform's variables from the command line. */
@@ -76,12 +76,59 @@ export function variableValue(
   { variable }: Template,
   args: readonly string[],
 ): string | undefined {
-  const assignment = new RegExp(`(?:^|[{,])\\s*"?${name}"?\\s*[=:]\\s*(?:"([^"]*)"|(\\d+))`, "m");
-  const given = args.flatMap((arg, index) => {
-    const [, option, value = args[index + 1] ?? ""] = /^-(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
-    if (option === "var-file") return assignment.exec(textOf(value))?.slice(1).join("") ?? [];
-    return option === "var" && value.startsWith(`${name}=`) ? value.slice(name.length + 1) : [];
-  });
-  const value = given.at(-1) ?? process.env[`TF_VAR_${name}`] ?? variable?.[name]?.default;
+  const value = givenValues(args, process.env).get(name) ?? variable?.[name]?.default;
   return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
+}
+
+/** The values that the environment and Terraform's arguments set. Later ones override earlier ones. */
+export function givenValues(args: readonly string[], env: NodeJS.ProcessEnv): Map<string, string> {
+  const ofEnvironment = Object.entries(env).flatMap(([name, value = ""]): [string, string][] =>
+    name.startsWith("TF_VAR_") ? [[name.slice("TF_VAR_".length), value]] : [],
+  );
+  const ofArguments = args.flatMap((arg, index): [string, string][] => {
+    const [, option, given = args[index + 1] ?? ""] = /^--?(var|var-file)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (option === "var-file") return assignmentsIn(given);
+    const [, name, value = ""] = /^([\w-]+)=(.*)/s.exec(given) ?? [];
+    return option === "var" && name !== undefined ? [[name, value]] : [];
+  });
+  return new Map([...ofEnvironment, ...ofArguments]);
+}
+
+/** An assignment in a file of variables, in HCL or in JSON. Its value is a quoted text, a number or a heredoc. */
+const ASSIGNMENT =
+  /(?:^|[{,])\s*"?(?<name>[\w-]+)"?\s*[=:]\s*(?:"(?<quoted>(?:[^"\\\n]|\\.)*)"|(?<number>\d+)|<<(?<indent>-?)(?<end>[\w-]+)\r?\n(?<lines>[^]*?)^[ \t]*\k<end>\r?$)/gm;
+
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", f: "\f" };
+
+function assignmentsIn(file: string): [string, string][] {
+  // Terraform reports a missing file, and must be the first to read a pipe.
+  if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) return [];
+  return [...decodeText(fs.readFileSync(file)).matchAll(ASSIGNMENT)].map(({ groups = {} }) => {
+    const { name = "", number, quoted = number, indent, lines = "" } = groups;
+    const text = quoted === undefined ? (indent ? unindented(lines) : lines) : unescaped(quoted);
+    return [name, file.endsWith(".json") ? text : text.replace(/([$%])\1\{/g, "$1{")];
+  });
+}
+
+function unescaped(text: string): string {
+  return text.replace(
+    /\\(?:u(\p{AHex}{4})|U(00\p{AHex}{6})|(.))/gu,
+    (all, short?: string, long?: string, sign = "") => {
+      const code = Number.parseInt(short ?? long ?? "", 16);
+      return code <= 0x10ffff ? String.fromCodePoint(code) : (ESCAPES[sign as string] ?? all.slice(1));
+    },
+  );
+}
+
+function unindented(lines: string): string {
+  const width = Math.min(...(lines.match(/^[ \t]*(?=\S)/gm) ?? [""]).map(({ length }) => length));
+  return lines.replace(new RegExp(`^[ \\t]{${width}}`, "gm"), "");
+}
+
+/** Replaces the variables in a text by their values, as far as those are known. */
+export function withVariables(text: string, template: Template, args: readonly string[]): string {
+  return text.replace(
+    /\$\{var\.([\w-]+)\}/g,
+    (whole, name: string) => variableValue(name, template, args) ?? whole,
+  );
 }

@@ -10,7 +10,7 @@ import {
   withUnstarted,
 } from "../../../cli/migration/stack-parts";
 import { instancesIn } from "../../../cli/migration/state";
-import { constructPaths } from "../../../client/stacks/construct-paths";
+import { constructPaths } from "../../../client/stacks/resource-metadata";
 import {
   allResourcesOf,
   stepInput,

@@ -6,7 +6,7 @@ import { GROWING_CLUSTER } from "../../../lib/contracts/terraform-names";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { copyRecords } from "../../deploy/machines/hand-over";
-import { refuseEndedRollbacks } from "../../deploy/machines/rollbacks";
+import { refuseEndedRollbacks } from "../../deploy/machines/other-edits";
 import { mastersRunTasks } from "../../deploy/machines/replace-machines";
 import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach } from "../../../client/cluster/ssh/run";

@@ -9,9 +9,8 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { explainFailedSsh } from "../../../client/cluster/ssh/changed-host-key";
 import { endingErrors } from "../../../client/cluster/ssh/session";
 import { loginShellLine, outputLine } from "../../../client/cluster/ssh/login-shell";
-import { printOutput } from "../../../client/cluster/ssh/print-output";
+import { printOutput, streamOn } from "../../../client/cluster/ssh/stream";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../../client/cluster/ssh/ssh-args";
-import { streamOn } from "../../../client/cluster/ssh/stream";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
 

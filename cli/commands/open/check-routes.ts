@@ -3,8 +3,7 @@ import { portStates } from "../../../client/cluster/published-ports";
 import { type RouterReport, routeStates } from "../../../client/cluster/routes";
 import { isAwsInstance, proxySites } from "../../../client/cluster/urls";
 import { checkUrls } from "../../deploy/url-check";
-import { allowedNetwork, CHECK_VARIABLE } from "../../deploy/url-check/network";
-import { ownAddress } from "../../deploy/url-check/own-address";
+import { allowedNetwork, CHECK_VARIABLE, ownAddress } from "../../deploy/url-check/network";
 import { progress } from "../../../client/terminal/print";
 
 /**

@@ -1,7 +1,7 @@
 import { resourcesOf } from "../summary/changes";
 import { masterLosses } from "../../inspect/plan-guard";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { targetsBeside, targetsBesideAgentCheck } from "../../../client/terraform/agent-check";
+import { targetsBeside, targetsBesideAgentCheck } from "../agent-check";
 import type { Plan } from "../../../client/terraform/plan";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { applyShown } from "../apply";

@@ -9,7 +9,7 @@ import { type Change, changesOf } from "../summary/changes";
 import type { Answers } from "../summary/declarations";
 import { nameList } from "../summary/name-list";
 import type { Item } from "../summary/summary";
-import { changedTriggers, type Job, type Tasks } from "../summary/tasks";
+import { addressesOf, changedTriggers, type Job, type Tasks } from "../summary/tasks";
 import { removalsOf } from "./applications";
 import { blockOf } from "./dependencies";
 import { addLastSteps } from "./last-steps";
@@ -98,9 +98,7 @@ export async function planPart(
   // Without targets, Terraform would plan everything.
   const hasWork = scope.targets.length > 0 && (scope.replaced.length > 0 || planned.plan !== undefined);
   const part = hasWork ? await runner.planVariant(template, scope, signal) : { ...planned, plan: undefined };
-  const applied = new Set(
-    changesOf(part.plan ?? {}, template).flatMap(({ action, address }) => (action ? address : [])),
-  );
+  const applied = new Set(addressesOf(...changesOf(part.plan ?? {}, template)));
   const rest = changes.filter(({ action, address }) => action !== undefined && !applied.has(address));
   const names = [...new Set(waiting.map(({ name }) => name))];
   const pending =

@@ -14,8 +14,7 @@ import { stepEventIn } from "../../../client/terraform/apply-line";
 import { jsonIn, runTerraform } from "../../../client/terraform/run-terraform";
 import type { Session } from "../session";
 import { checkUrls } from "../url-check";
-import { allowedNetwork } from "../url-check/network";
-import { ownAddress } from "../url-check/own-address";
+import { allowedNetwork, ownAddress } from "../url-check/network";
 import { RAW_LINES_VARIABLE } from "./raw-lines";
 import {
   declaredSite,

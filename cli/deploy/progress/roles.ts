@@ -10,7 +10,7 @@ import {
   stepsIn,
   type Template,
 } from "../../../client/stacks/template";
-import { constructPaths } from "../../../client/stacks/construct-paths";
+import { constructPaths } from "../../../client/stacks/resource-metadata";
 import { tagOf, type Values } from "../../../client/terraform/plan";
 
 /** The kinds of things that have a line of progress, in the order of these lines. */

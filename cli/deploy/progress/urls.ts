@@ -5,10 +5,11 @@ import {
   type StackOutputs,
 } from "../../../client/cluster/outputs/cluster-outputs";
 import { frontsOf, isAwsInstance, type KnownRoute, proxySites, urlsOf } from "../../../client/cluster/urls";
-import { clusterSummaries, type Task } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import { metadataOf } from "../../../client/stacks/resource-metadata";
 import type { Template } from "../../../client/stacks/template";
 import { givenUrl } from "../../../client/terminal/cluster-url";
+import { type TaskSummary } from "../../../lib/contracts/summary-format";
 import { isKnown, specIn } from "../summary/specs";
 import type { Site } from "../url-check/site";
 
@@ -76,7 +77,7 @@ function mayHaveFront({ output = {} }: Template): boolean {
   );
 }
 
-function sitesOf({ name: task, publishedPorts = [] }: Task): DeclaredRoute[] {
+function sitesOf({ name: task, publishedPorts = [] }: TaskSummary): DeclaredRoute[] {
   return proxySites(publishedPorts.map((port) => ({ ...port, task }))).map(
     ({ route, hasCertificate, cidrs }) => ({
       route,
@@ -88,7 +89,7 @@ function sitesOf({ name: task, publishedPorts = [] }: Task): DeclaredRoute[] {
   );
 }
 
-function routesOf({ name, routes = [] }: Task, template: Template): DeclaredRoute[] {
+function routesOf({ name, routes = [] }: TaskSummary, template: Template): DeclaredRoute[] {
   if (routes.length === 0) return [];
   const installed = [...metadataOf(template).values()].find(
     ({ installs }) => installs?.name === name,

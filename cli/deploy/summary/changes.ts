@@ -1,9 +1,8 @@
 import type { ResourceMetadata } from "../../../lib/contracts/resource-metadata";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
-import { metadataOf } from "../../../client/stacks/resource-metadata";
+import { constructPaths, metadataOf } from "../../../client/stacks/resource-metadata";
 import { allResourcesOf, type Block, listOf, type Template } from "../../../client/stacks/template";
 import { naturalOrder } from "../../../client/terminal/natural-order";
-import { constructPaths } from "../../../client/stacks/construct-paths";
 import {
   existingResources,
   type Plan,

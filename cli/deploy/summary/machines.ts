@@ -19,12 +19,8 @@ type Effect = Pick<Machine, "action" | "detail">;
 
 /** All machines of a plan, also those that stay as they are: masters, then agents. */
 export function machinesOf(changes: readonly Change[]): Machine[] {
-  const groups = changes.filter(({ type }) => type === "aws_autoscaling_group");
-  const machines = [
-    ...changes.filter(({ type }) => type === "aws_instance").flatMap((one) => ours(one, instanceEffect(one))),
-    ...groups.flatMap((one) => ours(one, groupEffect(one))),
-    ...hostsOf(changes),
-  ];
+  const onAws = changes.filter(({ type }) => type === "aws_instance" || type === "aws_autoscaling_group");
+  const machines = [...onAws.flatMap((one) => ours(one, effectOf(one))), ...hostsOf(changes)];
   const live = new Set(machines.filter((one) => isMaster(one) && !isGone(one)).map(({ cluster }) => cluster));
   const withTasks = (one: Machine) =>
     !isMaster(one) && isWiped(one) && live.has(one.cluster)
@@ -82,42 +78,23 @@ function ours({ address, before, after = before ?? {} }: Change, effect: Effect)
     : [];
 }
 
-function instanceEffect(change: Change): Effect {
+function effectOf(change: Change): Effect {
   const { action, before = {}, after = {} } = change;
-  const [old, type] = [before, after].map(({ instance_type }) => String(instance_type ?? "unknown type"));
-  const types = old === type ? `${type}` : `from ${old} to ${type}`;
-  switch (action) {
-    case "create":
-      return { action, detail: `${type}` };
-    case "replace":
-      return { action, detail: [types, ...whyReplaced(change)].join("; ") };
-    case "destroy":
-      return { action: "remove", detail: `${old}` };
-    case "update":
-      // The type of an instance can change only while it is stopped.
-      if (old !== type) return { action: "resize", detail: `${types}; stopped meanwhile` };
-      return { action, detail: `${changedAttributes(before, after)}; keeps running` };
-    default:
-      return { detail: "" };
-  }
-}
-
-function groupEffect(change: Change): Effect {
-  const { action, before = {}, after = {} } = change;
-  const [old, size] = [before, after].map(({ min_size, max_size }) => `${min_size} to ${max_size} machines`);
-  switch (action) {
-    case "create":
-      return { action, detail: `${size}, scaled by AWS` };
-    case "replace":
-      return { action, detail: [`${size}, scaled by AWS`, ...whyReplaced(change)].join("; ") };
-    case "destroy":
-      return { action: "remove", detail: `${old}, scaled by AWS` };
-    case "update":
-      if (old !== size) return { action, detail: `${size}, before ${old}` };
-      return { action, detail: `${changedAttributes(before, after)}; applies to new machines only` };
-    default:
-      return { detail: "" };
-  }
+  const isGroup = change.type === "aws_autoscaling_group";
+  const [old, now] = [before, after].map(({ min_size, max_size, instance_type }) =>
+    isGroup ? `${min_size} to ${max_size} machines` : String(instance_type ?? "unknown type"),
+  );
+  const scaled = isGroup ? ", scaled by AWS" : "";
+  const size = isGroup || old === now ? now + scaled : `from ${old} to ${now}`;
+  if (action === "create") return { action, detail: now + scaled };
+  if (action === "replace") return { action, detail: [size, ...whyReplaced(change)].join("; ") };
+  if (action === "destroy") return { action: "remove", detail: old + scaled };
+  if (action !== "update") return { detail: "" };
+  if (isGroup && old !== now) return { action, detail: `${now}, before ${old}` };
+  // The type of an instance can change only while it is stopped.
+  if (old !== now) return { action: "resize", detail: `${size}; stopped meanwhile` };
+  const effect = isGroup ? "applies to new machines only" : "keeps running";
+  return { action, detail: `${changedAttributes(before, after)}; ${effect}` };
 }
 
 function whyReplaced(change: Change): string[] {

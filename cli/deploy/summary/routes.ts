@@ -1,6 +1,7 @@
 import { stepInput } from "../../../client/stacks/template";
 import { networksText } from "../../../client/cluster/published-ports";
-import type { ClusterSummary, Task as SummarizedTask } from "../../../client/stacks/cluster-summary";
+import type { ClusterSummary } from "../../../client/stacks/cluster-summary";
+import { type TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Declaration } from "./declarations";
 import { differences } from "./differences";
 import { routeSettings } from "./settings";
@@ -48,7 +49,7 @@ function formerOwner(service: Task, tasks: Tasks): string | undefined {
   })?.name;
 }
 
-function detailOf({ routes = [], publishedPorts = [] }: Partial<SummarizedTask> = {}): string {
+function detailOf({ routes = [], publishedPorts = [] }: Partial<TaskSummary> = {}): string {
   const ports = publishedPorts.map(
     ({ protocol, port, cidrs }) => `${protocol} ${port} for ${networksText(cidrs)}`,
   );

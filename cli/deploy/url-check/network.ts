@@ -2,6 +2,9 @@
 import { execFile } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
+import { promisify } from "node:util";
+import { type DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { sshArgs } from "../../../client/cluster/ssh/ssh-args";
 import { givenUrl } from "../../../client/terminal/cluster-url";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 
@@ -86,4 +89,17 @@ export async function lookUp(name: string, resolver = new Resolver()): Promise<s
   const answers = await Promise.allSettled([resolver.resolve4(name), resolver.resolve6(name)]);
   clearTimeout(timer);
   return answers.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
+}
+
+/**
+ * The IPv4 address of this computer as the first master sees it; undefined through a bastion or a tunnel.
+ *
+ * @throws Error if the login fails
+ */
+export async function ownAddress(cluster: DeployedCluster): Promise<string | undefined> {
+  const [master] = cluster.masters;
+  if (master === undefined || cluster.bastion !== undefined) return undefined;
+  const args = ["-n", ...sshArgs(cluster, master), "printenv SSH_CONNECTION"];
+  const { stdout } = await promisify(execFile)("ssh", args, { timeout: LIMIT_SEC * 1000 });
+  return /^(?!127\.)(\d+(?:\.\d+){3}) \d+ \S+ \d+$/m.exec(stdout)?.[1];
 }

@@ -1,3 +1,2 @@
-export { type Cluster, clustersOf } from "./clusters";
-export { type Member, usesPolicies } from "./members";
+export { type Cluster, clustersOf, type Member, usesPolicies } from "./clusters";
 export { readStacks, type Stack, stacksBeside } from "./read-stacks";

@@ -1,6 +1,6 @@
 import type { Access, PolicyLink } from "../../../lib/contracts/policy-format";
-import type { AgentKind } from "../../../client/stacks/cluster-summary";
 import { plural } from "../../../lib/contracts/plural";
+import { type AgentSummary } from "../../../lib/contracts/summary-format";
 import { type Cluster, type Member, usesPolicies } from "../clusters";
 import { accessText, weaknessOf } from "../reach";
 import type { Arrow, Box } from "../reach/mermaid";
@@ -117,7 +117,7 @@ function combinedText({ masters, agents }: Cluster): string {
 }
 
 /** `3 agents`, `3 to 13 agents`, or `agents` if their number is unknown. */
-function agentsText(kinds: readonly AgentKind[]): string {
+function agentsText(kinds: readonly AgentSummary[]): string {
   if (kinds.some(({ count }) => count === undefined)) return "agents";
   const least = kinds.reduce((sum, { count = 0 }) => sum + count, 0);
   const most = kinds.reduce((sum, { count = 0, maxCount = count }) => sum + maxCount, 0);

@@ -10,48 +10,33 @@ import type { Place } from "./places";
 /** Ports at which all machines download from the internet. */
 const DOWNLOAD_PORTS = [80, 443];
 
-/** Connections that security groups allow, and the outsiders who open them. */
-export interface Connections {
-  readonly outsiders: readonly Box[];
-  readonly arrows: readonly Arrow[];
+/** An arrow, with the box of its end outside the stacks if it has one. */
+export interface Connection extends Arrow {
+  readonly outsider?: Box;
 }
 
-/** Who can connect to the machines. Traffic within a cluster and downloads are left out. */
-export function connectionsOf(known: Template, places: readonly Place[]): Connections {
-  const reaches = reachability(known).filter((reach) => reach.outside !== "to");
-  const labelOf = labelsIn(known);
+/** Who can connect to the machines, and the networks to which clusters may connect. Traffic within a cluster and downloads are left out. */
+export function connectionsOf(known: Template, places: readonly Place[]): Connection[] {
+  const [reaches, labelOf] = [reachability(known), labelsIn(known)];
   const placeOf = (party: string) => places.find((place) => place.party === party);
   const isOpenToAll = ({ to }: Reach) => reaches.some((one) => one.to === to && one.from === "internet");
-  const shown = reaches.filter((reach) => {
-    if (reach.outside === "from") return true;
+  const inbound = (reach: Reach): Connection[] => {
     const [from, to] = [placeOf(reach.from), placeOf(reach.to)];
-    return (
-      from !== to && (from?.cluster === undefined || (from.cluster !== to?.cluster && !isOpenToAll(reach)))
-    );
-  });
-  const outsiders = new Set(shown.flatMap(({ outside, from }) => (outside === "from" ? [from] : [])));
-  return {
-    outsiders: [...outsiders].map(outsider),
-    arrows: shown.flatMap((reach) => {
-      const from = reach.outside === "from" ? outsider(reach.from).id : placeOf(reach.from)?.boxId;
-      const to = placeOf(reach.to);
-      if (from === undefined || to === undefined) return [];
-      const { first, last, protocol } = reach.traffic;
-      const tasks = to.cluster && first === last ? tasksOn(to.cluster, first, protocol) : undefined;
-      return (tasks ?? [to.boxId]).map((box) => ({ from, to: box, label: labelOf(reach) }));
-    }),
+    const outsider = reach.outside === "from" ? outsiderNamed(reach.from) : undefined;
+    const start = outsider?.id ?? from?.boxId;
+    if (reach.outside === "to" || start === undefined || to === undefined) return [];
+    const isImplied = from?.cluster !== undefined && (from.cluster === to.cluster || isOpenToAll(reach));
+    if (outsider === undefined && (from === to || isImplied)) return [];
+    const { first, last, protocol } = reach.traffic;
+    const tasks = to.cluster && first === last ? tasksOn(to.cluster, first, protocol) : undefined;
+    return (tasks ?? [to.boxId]).map((box) => ({ from: start, to: box, label: labelOf(reach), outsider }));
   };
-}
-
-/** Networks to which clusters may connect, without their downloads. */
-export function outboundOf(known: Template, places: readonly Place[]): Connections {
-  const labelOf = labelsIn(known);
-  const ways = reachability(known).flatMap((reach) => {
-    const place = places.find(({ party }) => party === reach.from);
-    if (reach.outside !== "to" || place?.cluster === undefined || isDownload(reach)) return [];
-    return [{ from: place.boxId, to: outsider(reach.to), label: labelOf(reach) }];
-  });
-  return { outsiders: ways.map(({ to }) => to), arrows: ways.map((way) => ({ ...way, to: way.to.id })) };
+  const outbound = (reach: Reach): Connection[] => {
+    const [from, outsider] = [placeOf(reach.from), outsiderNamed(reach.to)];
+    if (reach.outside !== "to" || from?.cluster === undefined || isDownload(reach)) return [];
+    return [{ from: from.boxId, to: outsider.id, label: labelOf(reach), outsider }];
+  };
+  return [...reaches.flatMap(inbound), ...reaches.flatMap(outbound)];
 }
 
 function isDownload({ to, traffic: { protocol, first, last } }: Reach): boolean {
@@ -61,30 +46,22 @@ function isDownload({ to, traffic: { protocol, first, last } }: Reach): boolean 
 }
 
 /** Who can connect to agents that are machines of your own, and have no security groups. */
-export function openPortsOf(cluster: Cluster): Connections {
+export function openPortsOf(cluster: Cluster): Connection[] {
   const ports = cluster.open && [
     ...cluster.open.map((one) => ({ ...one, protocol: "tcp" })),
     ...cluster.tasks.flatMap(({ publishedPorts = [] }) => publishedPorts),
   ];
-  const open = (ports ?? []).flatMap(({ port, protocol, cidrs }) =>
-    [cidrs]
-      .flat()
-      .flatMap((cidr) => networksOf(cidr))
-      .map((network) => ({ port, protocol, from: isEverywhere(network) ? "internet" : network })),
-  );
-  return {
-    outsiders: open.map(({ from }) => outsider(from)),
-    arrows: open.flatMap(({ from, port, protocol }) =>
-      (tasksOn(cluster, port, protocol) ?? [roleId(cluster, "agents")]).map((to) => ({
-        from: outsider(from).id,
-        to,
-        label: `${protocol === "tcp" ? "port" : protocol} ${port}`,
-      })),
-    ),
-  };
+  return (ports ?? []).flatMap(({ port, protocol, cidrs }) => {
+    const networks = [cidrs].flat().flatMap((cidr) => networksOf(cidr));
+    const boxes = tasksOn(cluster, port, protocol) ?? [roleId(cluster, "agents")];
+    const label = `${protocol === "tcp" ? "port" : protocol} ${port}`;
+    return networks
+      .map((network) => outsiderNamed(isEverywhere(network) ? "internet" : network))
+      .flatMap((outsider) => boxes.map((to) => ({ from: outsider.id, to, label, outsider })));
+  });
 }
 
-function outsider(name: string): Box {
+function outsiderNamed(name: string): Box {
   return { id: `outside ${name}`, lines: [name], isOutside: true };
 }
 

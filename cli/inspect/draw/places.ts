@@ -1,4 +1,4 @@
-import { pathOf } from "../../../client/stacks/construct-paths";
+import { pathOf } from "../../../client/stacks/resource-metadata";
 import {
   referenceOf,
   resourcesOf,

@@ -58,9 +58,7 @@ const GROUP_ARGUMENTS = [
 export function hostsOf(template: Template): Host[] {
   refuseUnknown(template);
   return [
-    ...resourcesOf(template, "aws_instance")
-      .filter(hasOwnInterface)
-      .map((host) => instanceHost(template, host)),
+    ...resourcesOf(template, "aws_instance").flatMap((host) => instanceHost(template, host)),
     ...resourcesOf(template, "aws_network_interface").map((host) => interfaceHost(template, host)),
     ...resourcesOf(template, "aws_lb").map((host) => balancerHost(template, host)),
   ];
@@ -87,20 +85,12 @@ function refuseUnknown(template: Template): void {
 function groupArgument(block: unknown): string | undefined {
   if (typeof block !== "object" || block === null) return undefined;
   const found = GROUP_ARGUMENTS.find((name) => (block as Block)[name] !== undefined);
-  return (
-    found ??
-    Object.values(block)
-      .map(groupArgument)
-      .find((name) => name !== undefined)
-  );
+  return found ?? Object.values(block).map(groupArgument).find(Boolean);
 }
 
-/** Whether an instance has its own interface. Others use an interface that outlives them, which is a host itself. */
-function hasOwnInterface({ args }: TemplateResource): boolean {
-  return args.primary_network_interface === undefined && args.network_interface === undefined;
-}
-
-function instanceHost(template: Template, { address, args }: TemplateResource): Host {
+function instanceHost(template: Template, { address, args }: TemplateResource): Host | [] {
+  // An interface that outlives its instance is a host itself.
+  if ((args.primary_network_interface ?? args.network_interface) !== undefined) return [];
   const asked = args.associate_public_ip_address ?? subnetGivesAddress(template, args.subnet_id);
   const isAddressed =
     asked === true || hasElasticIp(template, "instance", address) || hasIpv6(template, args);

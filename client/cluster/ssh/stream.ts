@@ -1,4 +1,4 @@
-import { type ChildProcessWithoutNullStreams, spawnSync } from "node:child_process";
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
@@ -11,7 +11,7 @@ import { explainedRefusal } from "./changed-host-key";
 import { startSession } from "./session";
 import { AfterGreeting, ownBytes } from "./login-shell";
 import { socketIn } from "./sharing";
-import { sshArgs } from "./ssh-args";
+import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh-args";
 
 /** A running program whose input or output may be too large for memory. */
 export interface Stream {
@@ -161,4 +161,23 @@ export function firstLine({ output, ended }: Stream): Promise<string> {
       .on("error", reject)
       .on("close", () => ended.then(() => resolve(""), reject));
   });
+}
+
+/**
+ * Copies the output of an ssh that runs an `outputLine` to standard output, byte for byte.
+ *
+ * @returns the exit code of ssh
+ */
+export async function printOutput(ssh: ChildProcess & { readonly stdout: Readable }): Promise<number> {
+  const status = once(ssh, "close").then(([code]) => (code as number | null) ?? SSH_COULD_NOT_CONNECT);
+  status.catch(() => undefined);
+  try {
+    for await (const chunk of ownBytes(ssh.stdout, Promise.resolve())) {
+      if (!process.stdout.write(chunk)) await once(process.stdout, "drain");
+    }
+  } catch (error) {
+    // otherwise ssh has printed the reason
+    if ((await status) === 0) throw error;
+  }
+  return status;
 }

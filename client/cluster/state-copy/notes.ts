@@ -7,6 +7,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { writeWhole } from "../../system/write-whole";
 import type { Copy, Local } from "./rules";
 
 export class StateNotes {
@@ -60,15 +61,7 @@ export class StateNotes {
 
 /** Writes a file that only its owner can read, in one step. */
 export function writePrivately(link: string, text: string): void {
-  const file = fs.existsSync(link) ? fs.realpathSync(link) : link;
-  const draft = `${file}.${process.pid}`;
-  fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-  try {
-    fs.writeFileSync(draft, text, { mode: 0o600, flush: true });
-    fs.renameSync(draft, file);
-  } finally {
-    fs.rmSync(draft, { force: true });
-  }
+  writeWhole(fs.existsSync(link) ? fs.realpathSync(link) : link, text, { mode: 0o600, flush: true });
 }
 
 /** Writes a file in the project's folder of secrets, which Git ignores. */

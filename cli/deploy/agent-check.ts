@@ -1,6 +1,7 @@
 /** Parts of plans around the resource that stops a deploy if no agent has the present format. */
-import { allResourcesOf, type Template } from "../stacks/template";
-import type { Plan } from "./plan";
+import { type Template } from "../../client/stacks/template";
+import type { Plan } from "../../client/terraform/plan";
+import { blockOf, dependenciesOf, withDependents } from "./part/dependencies";
 
 const AGENT_CHECK = /^null_resource\..*Launcher_AgentCheck_\w+$/;
 const STOPS_SERVICE = /^terraform_data\..*Launcher_Teardown_Services_\w+\[/;
@@ -33,14 +34,10 @@ export function targetsBesideAgentCheck(plan: Plan, template: Template): string[
 
 /** The resources that a plan keeps or creates, apart from some and all that wait for those; none if nothing is left out. */
 export function targetsBeside(addresses: readonly string[], plan: Plan, template: Template): string[] {
-  const held = new Set(addresses);
-  if (held.size === 0) return [];
-  const texts = allResourcesOf(template).map(({ address, args }) => [address, JSON.stringify(args)] as const);
-  // The loop also visits what it adds.
-  for (const earlier of held)
-    for (const [address, text] of texts) if (text.includes(earlier)) held.add(address);
+  if (addresses.length === 0) return [];
+  const held = withDependents(dependenciesOf(template), addresses);
   return (plan.resource_changes ?? [])
     .filter(({ change }) => change.actions.join() !== "delete")
     .map(({ address }) => address)
-    .filter((address) => !held.has(address.replace(/\[.*/, "")));
+    .filter((address) => !held.has(blockOf(address)));
 }
