@@ -276,6 +276,16 @@ export default tseslint.config(
     },
   },
   {
+    files: ["{cli,client}/**/*.ts"],
+    // Commands load some files late, so that they start faster.
+    rules: { "@typescript-eslint/no-require-imports": "off" },
+  },
+  {
+    files: ["cli/new-project/*.ts"],
+    // `new` and `compose` ask the library itself.
+    rules: { "no-restricted-syntax": "off" },
+  },
+  {
     files: ["__tests__/**/*.ts"],
     rules: { "max-lines-per-function": "off" },
   },

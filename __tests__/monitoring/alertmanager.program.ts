@@ -6,7 +6,7 @@ import { Inbox } from "../drills/alerts/messages";
 import { TaskSecret } from "../../lib";
 import { URL_CHANNELS } from "../../lib/monitoring/alert-options";
 import { alertsTask } from "../../lib/monitoring/own-tasks";
-import { alertReport, testReport } from "../../cli/commands/alerts/index";
+import { alertReport, testReport } from "../../cli/commands/alerts";
 import { answersIn, askArgs, type AskService } from "../../client/cluster/monitoring/ask-service";
 import { endSilences, silence } from "../../client/cluster/monitoring/silences";
 import { testWith } from "../rootfs/test-with";

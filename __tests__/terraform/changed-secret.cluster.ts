@@ -8,8 +8,9 @@ import { changedSecret } from "../../lib/mesos/node/changed-secret";
 import { clusterSecret } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/contracts/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
-import { saveNewSecret, SECRETS_FILE } from "../../cli/commands/change-passwords/secrets-file";
+import { saveNewSecret } from "../../cli/commands/change-passwords/secrets-file";
 import { describeTerraform } from "../support/terraform";
+import { SECRETS_FILE } from "../../cli/new-project/secrets";
 
 describeTerraform("a secret of change-passwords", () => {
   let folder: string;

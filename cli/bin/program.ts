@@ -1,19 +1,14 @@
 /** The program `cdktf-mesos`. The other two in this folder are aliases of it. */
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { join } from "node:path";
 import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { withAdvice } from "../command-line/compose-habits";
-import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
 import { IS_SHOP_ALIAS } from "../sock-shop/alias";
 import { ignoreClosedOutput } from "../../client/terminal/closed-output";
 import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
 import { COMMAND } from "../../client/terminal/command-name";
 import { progress } from "../../client/terminal/print";
-
-const require = createRequire(__filename);
 
 /** The exit code after an error, for each kind of command. */
 const FAILED = { cluster: 2, project: 1 } as const;
@@ -62,9 +57,7 @@ async function explanation(error: unknown): Promise<string> {
 }
 
 function describeProgram(): Command {
-  const { version } = JSON.parse(readFileSync(join(__dirname, "../../package.json"), "utf8")) as {
-    version: string;
-  };
+  const { version } = require("../../package.json") as { version: string };
   return addClusterOptions(advising(program))
     .name(COMMAND)
     .usage("COMMAND [options]")
@@ -74,7 +67,7 @@ function describeProgram(): Command {
     .configureHelp({ subcommandTerm: (command) => command.name(), visibleOptions: () => [] })
     .addHelpText("after", `${HELP}\n--version prints the version, which is ${version}.`)
     .showHelpAfterError("Add --help to see the commands.")
-    .hook("preAction", () => requireUnixLineEnds(__filename))
+    .hook("preAction", requireUnixLineEnds)
     .hook("preAction", refuseUnreadUrl);
 }
 
@@ -106,4 +99,17 @@ function exitAtClosedOutput(): void {
     if (error.code !== "EPIPE") throw error;
     process.exit();
   });
+}
+
+/**
+ * Checks that bash can read the scripts of this clone. If this file has Unix line ends, so do the scripts.
+ *
+ * @throws Error for a clone that Git for Windows made, with the commands that convert it
+ */
+function requireUnixLineEnds(): void {
+  if (!readFileSync(__filename, "utf8").includes("\r")) return;
+  throw new Error(
+    "this clone has Windows line ends (CRLF), which bash cannot read; commit your changes, then convert it: " +
+      "git rm -rq --cached . && git reset -q --hard",
+  );
 }

@@ -1,17 +1,23 @@
 import { Command, Option } from "commander";
+import { afterSynth, requireTerminal } from "../deploy/start";
 import { collect, numberParser } from "./parsers";
 
 const parallelism = numberParser("a whole number from 1", /^\d{1,5}$/, 1);
 
+/** A command with the options for Terraform's variables and output. */
+export function terraformCommand(name: string): Command {
+  return new Command(name)
+    .option("--var <name=value>", "set a Terraform variable; may be given several times", collect)
+    .option("--var-file <file>", "read variables from a file; may be given several times", collect)
+    .option("--verbose", "also show Terraform's own output");
+}
+
 /** A command that runs Terraform on stacks, with the options that `deploy`, `diff` and `destroy` share. */
 export function stackCommand(name: string, [argument, meaning] = ["[stack...]", "names of stacks"]): Command {
   return (
-    new Command(name)
+    terraformCommand(name)
       .argument(argument, `${meaning}, in which * matches any text (default: all)`)
-      .option("--var <name=value>", "set a Terraform variable; may be given several times", collect)
-      .option("--var-file <file>", "read variables from a file; may be given several times", collect)
-      .option("--verbose", "also show Terraform's own output")
-      .option("--skip-synth", "use the stacks that were synthesized last")
+      .addOption(skipSynthOption())
       .option(
         "--migrate-state",
         name === "diff"
@@ -24,11 +30,7 @@ export function stackCommand(name: string, [argument, meaning] = ["[stack...]", 
       )
       // the library's scripts read it too
       .on("option:force-state", () => (process.env.CDKTF_MESOS_FORCE_STATE = "true"))
-      .addOption(
-        new Option("--parallelism <number>", "resources to work on at once (default: 40 to 128)").argParser(
-          parallelism,
-        ),
-      )
+      .option("--parallelism <number>", "resources to work on at once (default: 40 to 128)", parallelism)
       // cdktf's options, so that its command lines work as they are
       .addOption(new Option("--terraform-parallelism <number>").argParser(parallelism).hideHelp())
       .addOption(new Option("--skip-provider-lock").hideHelp())
@@ -38,6 +40,36 @@ export function stackCommand(name: string, [argument, meaning] = ["[stack...]", 
         if (command.getOptionValue("parallelism") !== undefined) return;
         command.setOptionValue("parallelism", command.getOptionValue("terraformParallelism"));
       })
+  );
+}
+
+/** A command that deploys an edit of the program in several steps, with the options of `deploy` that it takes. */
+export function stepCommand(name: string): Command {
+  return terraformCommand(name)
+    .option("--auto-approve", "do not ask; needed without a terminal")
+    .addOption(skipSynthOption());
+}
+
+/** The action of a command that asks before it applies a plan. `load` gives the function that does the work, and runs during the synth. */
+export function applying<Args extends unknown[]>(load: () => (...args: Args) => Promise<void>) {
+  return async function (this: Command, ...args: Args): Promise<void> {
+    requireTerminal(this.opts());
+    await (
+      await afterSynth(this.opts(), load)
+    )(...args);
+  };
+}
+
+/** The option `--skip-synth`, for a command that runs the program first. */
+export function skipSynthOption(): Option {
+  return new Option("--skip-synth", "use the stacks that were synthesized last");
+}
+
+/** The option `--with-edits`, for a command that deploys stacks without a question. */
+export function withEditsOption(): Option {
+  return new Option(
+    "--with-edits",
+    "also deploy your undeployed edits that restart or remove services and jobs",
   );
 }
 

@@ -31,7 +31,19 @@ export const portNumber: Parser<number> = numberParser("a port, from 1 to 65535"
 /** Returns seconds since 1970. */
 export const pastTime: Parser<number> = parser("a time, like 90m, 2h, 1d or 2026-12-21T10:00", readPastTime);
 
-/** Gathers the values of an option that may be repeated. */
-export function collect(value: string, earlier: readonly string[] = []): string[] {
-  return [...earlier, value];
+/** Makes a parser that gathers the values of an option that may be repeated. */
+export function repeated<T>(read: Parser<T>): (text: string, earlier?: readonly T[]) => T[] {
+  return (text, earlier = []) => [...earlier, read(text)];
 }
+
+/** The same for plain texts. */
+export const collect = repeated(String);
+
+/** Also takes a whole line of `ssh-keygen -l`. */
+export const fingerprint: Parser<string> = parser(
+  "SHA256: and 43 characters, as ssh-keygen -l prints it",
+  (text) => {
+    const hash = /(?:^|SHA256:)([A-Za-z0-9+/]{43})(?![A-Za-z0-9+/])/.exec(text)?.[1];
+    return hash && `SHA256:${hash}`;
+  },
+);

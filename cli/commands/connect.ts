@@ -23,25 +23,14 @@ export const command: Command = new Command("connect")
   .argument("[port]", "port of the service (default: its only one)", portNumber)
   .option("--port <number>", "local port (default: the same, plus 8000 if it is below 1024)", portNumber)
   .addHelpText("after", CLUSTER_HELP)
-  .action(async (service: string, remote: number | undefined, options: { port?: number }) =>
-    connect(await cluster(), service, { remote, local: options.port }),
-  );
-
-/** Forwards a port of this computer to a service until Ctrl-C. */
-async function connect(
-  cluster: DeployedCluster,
-  service: string,
-  ports: { readonly remote?: number; readonly local?: number },
-): Promise<void> {
-  const { replica } = runningReplica(replicasAmong(await askReplicas(cluster), service), service);
-  const remote = ports.remote ?? (await onlyPort(cluster, replica));
-  const port = ports.local ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
-  await forwardPort(cluster, {
-    port,
-    target: `${serviceHost(replica.service)}:${remote}`,
-    address: `localhost:${port}`,
+  .action(async (service: string, given: number | undefined, options: { port?: number }) => {
+    const deployed = await cluster();
+    const { replica } = runningReplica(replicasAmong(await askReplicas(deployed), service), service);
+    const remote = given ?? (await onlyPort(deployed, replica));
+    const port = options.port ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
+    const target = `${serviceHost(replica.service)}:${remote}`;
+    await forwardPort(deployed, { port, target, address: `localhost:${port}` });
   });
-}
 
 async function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): Promise<number> {
   const { tcpPorts: ports } = await askAny(cluster, "describe-task", { task: replica.task });

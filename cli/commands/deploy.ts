@@ -1,11 +1,6 @@
-import { createRequire } from "node:module";
 import { type Command, Option } from "commander";
-import { APPLY_HELP, STACK_HELP, planCommand } from "../command-line/deploy-options";
-import type { DeployOptions } from "../deploy/deploy";
-import { afterSynth, requireTerminal } from "../deploy/start";
+import { APPLY_HELP, applying, planCommand, STACK_HELP } from "../command-line/deploy-options";
 import { COMMAND } from "../../client/terminal/command-name";
-
-const require = createRequire(__filename);
 
 const HELP = `
 --no-start installs the services and jobs that do not run, so that you can prepare them with the command run. It starts, restarts
@@ -31,8 +26,4 @@ export const command: Command = planCommand("deploy")
   )
   .addOption(new Option("--for-run").hideHelp())
   .addHelpText("after", HELP)
-  .action(async (names: string[], options: DeployOptions) => {
-    requireTerminal(options);
-    const load = () => require("../deploy/deploy") as typeof import("../deploy/deploy");
-    await (await afterSynth(options, load)).deploy(names, options);
-  });
+  .action(applying(() => (require("../deploy/deploy") as typeof import("../deploy/deploy")).deploy));

@@ -1,11 +1,6 @@
-import { createRequire } from "node:module";
 import type { Command } from "commander";
-import { APPLY_HELP, STACK_HELP, stackCommand } from "../command-line/deploy-options";
-import type { ApplyOptions } from "../deploy/apply";
-import { afterSynth, requireTerminal } from "../deploy/start";
+import { APPLY_HELP, applying, STACK_HELP, stackCommand } from "../command-line/deploy-options";
 import { COMMAND } from "../../client/terminal/command-name";
-
-const require = createRequire(__filename);
 
 const HELP = `${STACK_HELP}
 
@@ -20,8 +15,4 @@ export const command: Command = stackCommand("destroy")
   .description("Show what would be lost, ask, and destroy the stacks, the services before their cluster.")
   .option("--auto-approve", "do not ask; needed without a terminal")
   .addHelpText("after", HELP)
-  .action(async (stacks: string[], options: ApplyOptions) => {
-    requireTerminal(options);
-    const load = () => require("../deploy/destroy") as typeof import("../deploy/destroy");
-    await (await afterSynth(options, load)).destroy(stacks, options);
-  });
+  .action(applying(() => (require("../deploy/destroy") as typeof import("../deploy/destroy")).destroy));

@@ -1,12 +1,9 @@
-import { createRequire } from "node:module";
 import type { Command } from "commander";
 import { STACK_HELP, planCommand } from "../command-line/deploy-options";
 import type { SessionOptions } from "../deploy/session";
 import type { PlanOptions } from "../deploy/plan-stack";
 import { afterSynth } from "../deploy/start";
 import { COMMAND } from "../../client/terminal/command-name";
-
-const require = createRequire(__filename);
 
 const HELP = `${STACK_HELP}
 

@@ -1,12 +1,10 @@
-import { createRequire } from "node:module";
 import { Command } from "commander";
-import { skipSynthOption } from "../command-line/synth-option";
+import { skipSynthOption } from "../command-line/deploy-options";
 import { synthesizeOnce, type SynthOptions } from "../../client/stacks/current-stacks";
 import { outputFolder } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print, warn } from "../../client/terminal/print";
-
-const require = createRequire(__filename);
+import { drawStacks, mermaidChart, readStacks } from "../inspect/draw";
 
 const HELP = `
 It runs your program, and prints a Mermaid flow chart. GitHub and GitLab show it in a Markdown
@@ -41,8 +39,6 @@ export const command: Command = new Command("draw")
   .action(draw);
 
 function draw(names: string[], { task, ...options }: SynthOptions & { readonly task?: string }): void {
-  const { drawStacks, mermaidChart, readStacks } =
-    require("../inspect/draw") as typeof import("../inspect/draw");
   synthesizeOnce(".", options);
   const stacks = readStacks(outputFolder("."), names);
   const drawing = drawStacks(stacks, task);

@@ -1,5 +1,4 @@
 import * as fs from "node:fs";
-import { createRequire } from "node:module";
 import { Command } from "commander";
 import { numberParser } from "../command-line/parsers";
 import { guideEnvironment } from "../guide/guide-environment";
@@ -7,10 +6,8 @@ import { type GuideReport, junitReport } from "../guide/guide-report";
 import { GuideRun } from "../guide/guide-run";
 import { type Guide, parseGuide } from "../guide/parse-guide";
 import { COMMAND } from "../../client/terminal/command-name";
-import { oncePerInterrupt } from "../../client/terminal/interrupt";
+import { oncePerInterrupt, onEndSignals } from "../../client/terminal/interrupt";
 import { readText } from "../../lib/contracts/text-file";
-
-const require = createRequire(__filename);
 
 const HELP = `
 A guide is a Markdown file in which comments mark the commands to run: <!-- deploy-doc-start PHASE --> and
@@ -59,9 +56,36 @@ export const command: Command = new Command("guide")
 async function runGuide(file: string, options: Options): Promise<void> {
   const guide = readGuide(file);
   if (options.dryRun) return printSteps(guide);
-  const report = await (options.rehearse ? rehearsed(guide, file, options) : played(guide, file, options));
-  writeReports(report, options);
+  const report = await play(guide, file, options);
+  // only the user may read them, because steps may print secrets
+  const [{ junit, json }, mode] = [options, 0o600];
+  if (junit !== undefined) fs.writeFileSync(junit, junitReport(report), { mode });
+  if (json !== undefined) fs.writeFileSync(json, `${JSON.stringify(report, undefined, 2)}\n`, { mode });
   process.exitCode = report.exitCode;
+}
+
+async function play(
+  guide: Guide,
+  file: string,
+  { rehearse, env: others, stepTimeout }: Options,
+): Promise<GuideReport> {
+  const common = { file, write, stepTimeoutSec: stepTimeout };
+  let run: GuideRun | undefined;
+  let wasEarly = false;
+  const stop = onEndSignals(
+    oncePerInterrupt(() => (run === undefined ? (wasEarly = true) : run.interrupt())),
+  );
+  if (!rehearse) {
+    const env = guideEnvironment(process.env, guide.requiredVariables, others);
+    run = new GuideRun(guide, { ...common, env, directory: process.cwd() });
+    return run.run().finally(stop);
+  }
+  const onStart = (started: GuideRun) => {
+    run = started;
+    if (wasEarly) run.interrupt();
+  };
+  const { rehearseGuide } = require("../guide/rehearse-guide") as typeof import("../guide/rehearse-guide");
+  return rehearseGuide(guide, { ...common, source: process.cwd(), others, onStart }).finally(stop);
 }
 
 function readGuide(file: string): Guide {
@@ -72,58 +96,13 @@ function readGuide(file: string): Guide {
   }
 }
 
-async function played(guide: Guide, file: string, { env, stepTimeout }: Options): Promise<GuideReport> {
-  const run = new GuideRun(guide, {
-    env: guideEnvironment(process.env, guide.requiredVariables, env),
-    directory: process.cwd(),
-    file,
-    write,
-    stepTimeoutSec: stepTimeout,
-  });
-  const stop = onInterrupts(() => run.interrupt());
-  return run.run().finally(stop);
-}
-
-async function rehearsed(guide: Guide, file: string, { env, stepTimeout }: Options): Promise<GuideReport> {
-  let run: GuideRun | undefined;
-  let wasEarly = false;
-  const stop = onInterrupts(() => (run === undefined ? (wasEarly = true) : run.interrupt()));
-  const onStart = (started: GuideRun) => {
-    run = started;
-    if (wasEarly) run.interrupt();
-  };
-  const options = { source: process.cwd(), others: env, onStart, file, write, stepTimeoutSec: stepTimeout };
-  const { rehearseGuide } = require("../guide/rehearse-guide") as typeof import("../guide/rehearse-guide");
-  return rehearseGuide(guide, options).finally(stop);
-}
-
-/** @returns a function that removes the handler again */
-function onInterrupts(interrupt: () => unknown): () => void {
-  const listener = oncePerInterrupt(interrupt);
-  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-  for (const signal of signals) process.on(signal, listener);
-  return () => signals.forEach((signal) => process.off(signal, listener));
-}
-
 function printSteps({ requiredVariables, steps }: Guide): void {
   if (requiredVariables.length > 0) write(`requires ${requiredVariables.join(" ")}\n`);
   for (const { phase, title, line, hidden, commands } of steps) {
     write(`\n${phase}: ${title} (line ${line}${hidden ? ", hidden" : ""})\n`);
-    const lines = commands.split("\n").slice(line);
-    write(
-      `${lines
-        .join("\n")
-        .replace(/^\n+|\s+$/g, "")
-        .replace(/^(?=.)/gm, "    ")}\n`,
-    );
+    const code = commands.split("\n").slice(line).join("\n");
+    write(`${code.replace(/^\n+|\s+$/g, "").replace(/^(?=.)/gm, "    ")}\n`);
   }
-}
-
-function writeReports(report: GuideReport, { junit, json }: Options): void {
-  // only the user may read them, because steps may print secrets
-  const mode = 0o600;
-  if (junit !== undefined) fs.writeFileSync(junit, junitReport(report), { mode });
-  if (json !== undefined) fs.writeFileSync(json, `${JSON.stringify(report, undefined, 2)}\n`, { mode });
 }
 
 function write(text: string): void {

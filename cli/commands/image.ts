@@ -1,15 +1,12 @@
-import { createRequire } from "node:module";
-import { join } from "node:path";
 import { Command } from "commander";
 import { loginEnvironment } from "../../client/cluster/aws-cli";
-import { skipSynthOption } from "../command-line/synth-option";
+import { skipSynthOption } from "../command-line/deploy-options";
 import { masterOf } from "../machine-image/packer-template";
 import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
 import { readStack } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/command-name";
 import { providerSettings } from "../../client/terraform/provider-settings";
-
-const require = createRequire(__filename);
+import { makeImage } from "../machine-image/make-image";
 
 const HELP = `
 It starts a machine in your AWS account, installs the programs of masters and agents, and makes an image of it. At the end only the
@@ -35,11 +32,7 @@ interface Options extends SynthOptions {
 
 export const command: Command = new Command("image")
   .description("Make a machine image (AMI) with all programs, from which machines boot in seconds.")
-  .argument(
-    "[folder]",
-    "folder of the synthesized stack with the cluster",
-    join("cdktf.out", "stacks", "mesos"),
-  )
+  .argument("[folder]", "folder of the synthesized stack with the cluster", "cdktf.out/stacks/mesos")
   .option(
     "--name <name>",
     "name of the image",
@@ -53,8 +46,6 @@ export const command: Command = new Command("image")
 
 async function image(folder: string, { name, skipSynth, region: given, subnet }: Options): Promise<void> {
   synthesizeFor(folder, { skipSynth });
-  const { makeImage } =
-    require("../machine-image/make-image") as typeof import("../machine-image/make-image");
   const stack = readStack(folder);
   const provider = providerSettings(stack, masterOf(stack).address);
   const wanted = given || provider.region || TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION;

@@ -1,6 +1,5 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { deployedNames } from "../../client/cluster/deployed-names";
 import { askImages, type FolderImage } from "../../client/cluster/image-versions";
 import { askPins } from "../../client/cluster/pins";
@@ -23,16 +22,13 @@ export const command: Command = new Command("images")
   .argument("[service...]", "or jobs, or applications; list only their images (default: all)")
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
-  .action(async (typed: string[], options: { json?: boolean }) => images(await cluster(), typed, options));
+  .action(images);
 
 /** Prints the versions of the images, and what runs them. */
-async function images(
-  cluster: DeployedCluster,
-  typed: readonly string[],
-  { json = false }: { json?: boolean },
-): Promise<void> {
-  const [folders, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
-  const names = await deployedNames(cluster, typed);
+async function images(typed: readonly string[], { json = false }): Promise<void> {
+  const deployed = await cluster();
+  const [folders, pins] = await Promise.all([askImages(deployed), askPins(deployed)]);
+  const names = await deployedNames(deployed, typed);
   const all = [...folders, ...tagImages(pins)].filter(
     ({ users }) => names.length === 0 || users.some(({ name }) => names.includes(name)),
   );

@@ -1,8 +1,5 @@
 /** All commands. To add one, write the file `NAME.ts` or `NAME/index.ts` here, export a `command` from it, and add its row. */
-import { createRequire } from "node:module";
 import type { Command } from "commander";
-
-const require = createRequire(__filename);
 
 /**
  * A `cluster` command works on a deployed cluster: it takes `--stack`, `--cluster` and `--key`, and exits with 2 after an error. A

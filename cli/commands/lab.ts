@@ -1,13 +1,10 @@
-import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { numberParser } from "../command-line/parsers";
 import { imageOption, noBuildOption } from "../command-line/simulation-options";
-import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../../simulation/lab/systems";
+import { DEFAULT_SYSTEM, SYSTEMS } from "../../simulation/lab/systems";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print } from "../../client/terminal/print";
-
-const require = createRequire(__filename);
 
 const HELP = `
 Instances are Debian machines that systemd-nspawn or qemu boots on this host, with the user-data from the stacks and the real
@@ -30,18 +27,8 @@ Exit codes:
 Example:
   $ npx ${COMMAND} lab --masters 3 --agents 3`;
 
-interface Options {
-  readonly project: string;
-  readonly masters: number;
-  readonly agents: number;
-  readonly verbose?: boolean;
-  readonly keep?: boolean;
-  readonly system: SystemName;
-  readonly virtual?: boolean;
-  readonly programs?: string;
-  readonly image: readonly string[];
-  readonly build: boolean;
-}
+type Lab = typeof import("../../simulation/lab/run-lab");
+type Options = Parameters<Lab["runLab"]>[0] & { readonly project: string; readonly image: readonly string[] };
 
 /** The option that chooses the system of the machines. */
 export function systemOption(): Option {
@@ -86,18 +73,16 @@ export const command: Command = new Command("lab")
   .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
   .addHelpText("after", HELP)
   .action(async (given: string[], { project, image: images, keep = false, ...others }: Options) => {
-    const { runLab } =
-      require("../../simulation/lab/run-lab") as typeof import("../../simulation/lab/run-lab");
+    const { runLab } = require("../../simulation/lab/run-lab") as Lab;
     const stacks = given.length > 0 ? given : undefined;
-    const live = process.stdout.isTTY;
-    const succeeded = await runLab({
+    const options = {
+      ...others,
       source: resolve(project),
       stacks,
       images,
       keep,
-      ...others,
-      live,
+      live: process.stdout.isTTY,
       print,
-    });
-    if (!succeeded) process.exitCode = 1;
+    };
+    if (!(await runLab(options))) process.exitCode = 1;
   });

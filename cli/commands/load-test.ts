@@ -1,14 +1,11 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { numberParser, wholeNumber } from "../command-line/parsers";
-import { LOAD_TEST_IMAGE } from "../sock-shop/load-test-task";
-import { misses, reportLines, type Thresholds } from "../sock-shop/report";
+import { LOAD_TEST_IMAGE, runOnCluster } from "../sock-shop/run-on-cluster";
+import { misses, reportLines } from "../sock-shop/report";
 import { type Load, runLoad } from "../sock-shop/run-load";
-import { runOnCluster } from "../sock-shop/run-on-cluster";
-import { COMMAND } from "../../client/terminal/command-name";
 import { abortOnInterrupt } from "../../client/terminal/interrupt";
-import { print, progress } from "../../client/terminal/print";
+import { print, progress, warn } from "../../client/terminal/print";
 
 /** Options of `load-test`. */
 interface LoadTestOptions extends Omit<Load, "url"> {
@@ -59,8 +56,9 @@ export const command: Command = new Command("load-test")
   .option("--image <name>", "image for --on-cluster", LOAD_TEST_IMAGE)
   .addHelpText("after", HELP)
   .action(async (url: string | undefined, options: LoadTestOptions) => {
-    if (options.onCluster) await testOnCluster(await cluster(), options);
-    else await loadTest(url ?? (await cluster()).fronts[0] ?? "", options);
+    if (!options.onCluster) return loadTest(url ?? (await cluster()).fronts[0] ?? "", options);
+    const test = { ...options, requests: options.rate * options.duration };
+    process.exitCode = await runOnCluster(await cluster(), test, abortOnInterrupt());
   });
 
 async function loadTest(given: string, options: LoadTestOptions): Promise<void> {
@@ -74,8 +72,9 @@ async function loadTest(given: string, options: LoadTestOptions): Promise<void> 
   const result = await runLoad({ ...options, url }, progress, stop);
   print(reportLines(result).join("\n"));
   if (stop.aborted) throw new Error("the load test was interrupted");
-  const missed = misses(result, thresholdsOf(options));
-  for (const miss of missed) progress(`${COMMAND}: ${miss}`);
+  const maxMs = { 50: options.maxP50Ms, 90: options.maxP90Ms, 95: options.maxP95Ms, 99: options.maxP99Ms };
+  const missed = misses(result, { maxErrors: options.maxErrors, maxMs });
+  missed.forEach(warn);
   process.exitCode = missed.length === 0 ? 0 : 1;
 }
 
@@ -90,15 +89,6 @@ function shopUrl(given: string): string {
   return url.replace(/\/$/, "");
 }
 
-/** Runs upstream's load test on the cluster. It takes no thresholds, because the task itself decides whether the test passes. */
-async function testOnCluster(
-  cluster: DeployedCluster,
-  { image, clients, rate, duration }: LoadTestOptions,
-): Promise<void> {
-  const requests = rate * duration;
-  process.exitCode = await runOnCluster(cluster, { image, clients, requests }, abortOnInterrupt());
-}
-
 /** Fails before the test if nothing answers at the URL. */
 async function expectShop(url: string): Promise<void> {
   await fetch(url, { signal: AbortSignal.timeout(FIRST_MS) }).then(
@@ -108,8 +98,4 @@ async function expectShop(url: string): Promise<void> {
       throw new Error(`nothing answers at ${JSON.stringify(url)}, got ${JSON.stringify(why)}`);
     },
   );
-}
-
-function thresholdsOf({ maxErrors, maxP50Ms, maxP90Ms, maxP95Ms, maxP99Ms }: LoadTestOptions): Thresholds {
-  return { maxErrors, maxMs: { 50: maxP50Ms, 90: maxP90Ms, 95: maxP95Ms, 99: maxP99Ms } };
 }

@@ -1,21 +1,11 @@
-import { createRequire } from "node:module";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { collect } from "../command-line/parsers";
-import {
-  type Destination,
-  destination,
-  domainName,
-  keyPairName,
-  network,
-  regionName,
-} from "../new-project/cluster-options";
+import { collect, repeated } from "../command-line/parsers";
+import { destination, domainName, keyPairName, network, regionName } from "../new-project/cluster-options";
 import type { SourceOptions } from "../new-project/compose-source";
 import { addServiceFlags } from "../new-project/service-flags";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print } from "../../client/terminal/print";
 import { timedLine } from "../../client/terminal/timed-line";
-
-const require = createRequire(__filename);
 
 const HELP = `
 With --compose, the project runs the services of that file. The port that looks like the web page gets a route, which only your
@@ -68,7 +58,7 @@ export const command: Command = new Command("new")
   .option(
     "--host <[user@]host[:port]>",
     "run on this server instead of AWS; repeat it for more",
-    (text, earlier: Destination[] = []) => [...earlier, destination(text)],
+    repeated(destination),
   )
   .addOption(
     new Option("--hosts", "run on three machines of your own, which you put into main.ts later").conflicts([
@@ -85,7 +75,7 @@ export const command: Command = new Command("new")
   .option(
     "--address <address>",
     "your address or network, which may open the page, and log in on AWS; repeat it for more (default: as the host or checkip.amazonaws.com sees it)",
-    (text, earlier?: string[]) => collect(network(text), earlier),
+    repeated(network),
   )
   .option("--domain <name>", "serve the page at this name, over HTTPS", (text, earlier?: string) => {
     if (earlier === undefined) return domainName(text);

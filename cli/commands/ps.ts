@@ -1,6 +1,5 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { withAgentNames } from "../../client/cluster/nodes";
 import { askReplicas, replicaName } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
@@ -31,20 +30,15 @@ export const command: Command = new Command("ps")
   .option("--json", "the same as --format json")
   .option("-a, --all", "changes nothing; accepted as in Docker Compose")
   .addHelpText("after", clusterHelp("the list was printed, whether or not the replicas are healthy"))
-  .action(async (typed: string[], options: PsOptions) =>
-    (await psLines(await cluster(), typed, options)).forEach(print),
-  );
+  .action(async (typed: string[], options: PsOptions) => (await psLines(typed, options)).forEach(print));
 
-async function psLines(
-  cluster: DeployedCluster,
-  typed: readonly string[],
-  options: PsOptions,
-): Promise<string[]> {
-  const all = await askReplicas(cluster);
+async function psLines(typed: readonly string[], options: PsOptions): Promise<string[]> {
+  const deployed = await cluster();
+  const all = await askReplicas(deployed);
   const services = new Set(serviceNames(typed, all));
   const replicas = newestDefinitions(all.filter(({ service }) => services.has(service)));
   if (options.services) return [...services];
   if (options.quiet) return replicas.map(replicaName);
   if (options.json || options.format === "json") return [JSON.stringify(replicas)];
-  return replicaTable(TERMINAL_WORDS, withAgentNames(cluster, replicas));
+  return replicaTable(TERMINAL_WORDS, withAgentNames(deployed, replicas));
 }

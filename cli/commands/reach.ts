@@ -1,23 +1,19 @@
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import { skipSynthOption } from "../command-line/synth-option";
-import type { Cluster } from "../inspect/clusters";
-import type { Target } from "../inspect/reach";
+import { skipSynthOption } from "../command-line/deploy-options";
+import { type Cluster, clustersOf, readStacks, stacksBeside, usesPolicies } from "../inspect/clusters";
+import * as analysis from "../inspect/reach";
 import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
 import { outputFolder, readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/command-name";
-
-const require = createRequire(__filename);
-const analysis = () => require("../inspect/reach") as typeof import("../inspect/reach");
-const reading = () => require("../inspect/clusters") as typeof import("../inspect/clusters");
+import { print } from "../../client/terminal/print";
 
 /** Options of the `reach` command. */
 interface ReachOptions {
   readonly tasks?: boolean;
   readonly from?: string;
-  readonly to?: Target;
+  readonly to?: analysis.Target;
 }
 
 const HELP = `
@@ -69,7 +65,7 @@ export const command: Command = new Command("reach")
     else reachTasks(folder, options);
   });
 
-function target(text: string): Target {
+function target(text: string): analysis.Target {
   const [, name, digits, protocol] = /^([^:/]+)(?::(\d+)(?:\/(tcp|udp))?)?$/.exec(text) ?? [];
   const port = digits === undefined ? undefined : Number(digits);
   if (name === undefined || port === 0 || (port ?? 1) > 65_535)
@@ -85,46 +81,37 @@ function defaultFolder(): string {
 }
 
 function reach(folder: string): void {
-  const { halfOpenRules, reachability, reachPage, reachText, taskLines } = analysis();
   const template = readStack(folder);
-  const reaches = reachability(template);
+  const reaches = analysis.reachability(template);
   const tasks = clustersIn(folder)
-    .filter(({ members }) => reading().usesPolicies(members))
-    .flatMap((cluster) => taskLines(cluster));
-  writeFileSync(join(folder, "reachability.md"), `${reachPage(reaches, tasks)}\n`);
-  printLines([...reaches.map(reachText), ...tasks]);
-  const halfOpen = halfOpenRules(template);
+    .filter(({ members }) => usesPolicies(members))
+    .flatMap((cluster) => analysis.taskLines(cluster));
+  writeFileSync(join(folder, "reachability.md"), `${analysis.reachPage(reaches, tasks)}\n`);
+  [...reaches.map(analysis.reachText), ...tasks].forEach(print);
+  const halfOpen = analysis.halfOpenRules(template);
   if (halfOpen.length > 0) throw new Error(halfOpen.join("\n"));
 }
 
 function reachTasks(folder: string | undefined, { from, to }: ReachOptions): void {
-  const { answersOf, clustersWith, taskLines } = analysis();
   const all = clustersIn(folder).filter(({ members }) => members.length > 0);
   if (all.length === 0) throw new Error(`there are no tasks in ${folder ?? "the stacks of this project"}`);
-  const clusters = clustersWith(all, [from ?? [], to?.name ?? []].flat());
+  const clusters = analysis.clustersWith(all, [from ?? [], to?.name ?? []].flat());
   if (from === undefined || to === undefined) {
     if (to?.port !== undefined)
       throw new Error("--to takes a port only with --from; add that, or leave out the port");
-    return printLines(clusters.flatMap((cluster) => taskLines(cluster, { from, to: to?.name })));
+    return clusters.flatMap((cluster) => analysis.taskLines(cluster, { from, to: to?.name })).forEach(print);
   }
   for (const cluster of clusters) {
-    const answers = answersOf(cluster, from, to);
-    printLines([
-      ...(clusters.length > 1 ? [`cluster ${cluster.name}:`] : []),
-      ...answers.flatMap(({ lines }) => lines),
-    ]);
+    const answers = analysis.answersOf(cluster, from, to);
+    if (clusters.length > 1) print(`cluster ${cluster.name}:`);
+    answers.flatMap(({ lines }) => lines).forEach(print);
     if (answers.every(({ outcome }) => outcome === "dropped")) process.exitCode = 1;
   }
 }
 
 /** The clusters of the stack in a folder, or of the whole project, each with the tasks of all stacks. */
 function clustersIn(folder?: string): Cluster[] {
-  const { clustersOf, readStacks, stacksBeside } = reading();
   if (folder === undefined) return clustersOf(readStacks(outputFolder("."), []));
   const { own, all } = stacksBeside(folder);
   return clustersOf(all).filter(({ stacks }) => stacks.includes(own));
-}
-
-function printLines(lines: readonly string[]): void {
-  process.stdout.write(lines.map((line) => `${line}\n`).join(""));
 }

@@ -1,15 +1,12 @@
-import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { requireProject } from "../../simulation/project/staged-project";
-import { showVisit } from "../sock-shop/show-visit";
+import { showVisit } from "../sock-shop/run-load";
 import { readCdktfJson } from "../../client/stacks/cdktf-json";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print, progress } from "../../client/terminal/print";
 import { textTable } from "../../client/terminal/text-table";
-
-const require = createRequire(__filename);
 
 const HELP = `
 The stacks are deployed by "${COMMAND} deploy", with the real Terraform. Instances, and the hosts of a HostCluster, are
@@ -57,6 +54,9 @@ interface Options {
   readonly build: boolean;
 }
 
+const faults = () =>
+  require("../../simulation/rehearsal/rehearsal-faults") as typeof import("../../simulation/rehearsal/rehearsal-faults");
+
 export const command: Command = new Command("rehearse")
   .description(
     "Deploy stacks onto simulated machines on this host, show what runs, destroy everything, and check that nothing is left.",
@@ -84,7 +84,7 @@ export const command: Command = new Command("rehearse")
   );
 
 async function run(given: readonly string[], options: Options): Promise<void> {
-  const { project, fault, keep, json, image: images, build, realProvider } = options;
+  const { project, fault, json, image: images, ...others } = options;
   const stacks = given.length > 0 ? given : undefined;
   const show = json ? progress : print;
   const source = resolve(project);
@@ -100,25 +100,19 @@ async function run(given: readonly string[], options: Options): Promise<void> {
   const { rehearse } =
     require("../../simulation/rehearsal/rehearse") as typeof import("../../simulation/rehearsal/rehearse");
   const visit = options.visit && fault === undefined ? showVisit : undefined;
+  const live = !json && process.stdout.isTTY;
   const report = await rehearse({
+    ...others,
     source,
     stacks,
     images,
-    build,
-    keep,
     visit,
     fault: named,
-    realProvider,
-    verbose: options.verbose,
-    live: !json && process.stdout.isTTY,
+    live,
     print: show,
   });
   if (json) printJson(report);
   if (!report.success) process.exitCode = 1;
-}
-
-function faults(): typeof import("../../simulation/rehearsal/rehearsal-faults") {
-  return require("../../simulation/rehearsal/rehearsal-faults") as typeof import("../../simulation/rehearsal/rehearsal-faults");
 }
 
 function listFaults({ json }: Options): void {

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { CLUSTER_TAG } from "../../lib/contracts/aws-tags";
 import { owningMachines, synthesizedProject } from "../../client/cluster/chosen-cluster";
 import type { DeployedProject } from "../../client/cluster/deployed-cluster";
-import { skipSynthOption, withEditsOption } from "../command-line/synth-option";
+import { skipSynthOption, withEditsOption } from "../command-line/deploy-options";
 import { MachineStack } from "../deploy/machines/machine-stack";
 import type { EditOptions } from "../deploy/machines/other-edits";
 import { isMaster, type NamedMachine } from "../../client/cluster/machines/outdated";
@@ -12,7 +12,6 @@ import { StackRunner } from "../../client/terraform/stack-runner";
 import { finishCarrying } from "../../client/cluster/volumes/carry-folders";
 import { foldersOnAws } from "../../client/cluster/volumes/deployed-volumes";
 import { CLUSTER_HELP } from "../command-line/help";
-import { readStack, stackFolder } from "../../client/stacks/stack-files";
 import { resourcesOf, type Template } from "../../client/stacks/template";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print } from "../../client/terminal/print";
@@ -55,9 +54,8 @@ async function replace(
   { accept = false, withEdits }: EditOptions & { readonly accept?: boolean },
 ): Promise<void> {
   const runner = StackRunner.open(project.folder, project.stack);
-  const template = readStack(stackFolder(project.folder, project.stack));
   const cluster = await project.cluster();
-  const machines = [...new Set(nodes)].map((node) => machineNamed(template, node, cluster.name));
+  const machines = [...new Set(nodes)].map((node) => machineNamed(runner.template, node, cluster.name));
   await finishCarrying(cluster);
   const stack = await MachineStack.plan(runner, cluster, { withEdits });
   const masters = machines.filter(isMaster);

@@ -1,6 +1,5 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import {
   declaredReplicas,
   hasCompleted,
@@ -30,14 +29,11 @@ export const command: Command = new Command("restart")
     "after",
     clusterHelp("all are healthy again", "a replica did not become healthy, so the rest were not restarted"),
   )
-  .action(async (typed: string[], { deps }: { deps: boolean }) => restart(await cluster(), typed, deps));
+  .action(restart);
 
-async function restart(
-  cluster: DeployedCluster,
-  typed: readonly string[],
-  withFollowers: boolean,
-): Promise<void> {
-  const all = await declaredReplicas(cluster);
+async function restart(typed: readonly string[], { deps: withFollowers }: { deps: boolean }): Promise<void> {
+  const deployed = await cluster();
+  const all = await declaredReplicas(deployed);
   const named = typed.filter((name) => membersOf(name, all).length === 0);
   const implied = typed.length === 0 ? all : typed.flatMap((name) => membersOf(name, all));
   const active = implied.filter((replica) => !isStopped(replica) && !hasCompleted(replica));
@@ -47,7 +43,7 @@ async function restart(
   if (chosen.length === 0)
     print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
-  const declarations = await declarationsOn(cluster).catch(() => undefined);
+  const declarations = await declarationsOn(deployed).catch(() => undefined);
   mentionFiles(declarations, order);
   let latest: readonly ReplicaStatus[] | undefined = all;
   for (const [index, next] of order.entries()) {
@@ -56,12 +52,12 @@ async function restart(
         `${next} restarts with ${chosen.filter((name) => restartOrder(all, name).includes(next)).join(", ")}`,
       );
     const tasks = replicasAmong(all, next);
-    latest = await restartReplicas(cluster, next, tasks, latest);
+    latest = await restartReplicas(deployed, next, tasks, latest);
     if (latest === undefined) {
       if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
       return;
     }
-    if (declarations?.get(next)?.restartsOthers ?? true) await printDependents(cluster, next);
+    if (declarations?.get(next)?.restartsOthers ?? true) await printDependents(deployed, next);
   }
 }
 

@@ -34,23 +34,18 @@ export const command: Command = new Command("rollback")
     "as 'images' lists it, or its beginning (default: the one before the one that runs)",
   )
   .addHelpText("after", HELP)
-  .action(async (name: string | undefined, options: { to?: string }) =>
-    rollback(await cluster(), name, options),
-  );
+  .action(rollback);
 
 /**
  * Switches all services and jobs that use an image to another version of it, one after another. A service that does not become healthy
  * returns to its last version, and the exit code is 1.
  */
-async function rollback(
-  cluster: DeployedCluster,
-  name: string | undefined,
-  { to }: { to?: string },
-): Promise<void> {
-  const [folders, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
+async function rollback(name: string | undefined, { to }: { to?: string }): Promise<void> {
+  const deployed = await cluster();
+  const [folders, pins] = await Promise.all([askImages(deployed), askPins(deployed)]);
   const isImage =
     name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
-  const members = isImage ? [] : await deployedMembers(cluster, name);
+  const members = isImage ? [] : await deployedMembers(deployed, name);
   const images =
     name !== undefined && members.length > 0
       ? applicationImages(folders, pins, name, members)
@@ -64,13 +59,13 @@ async function rollback(
       warn(
         `the earlier digest of ${image} is not known, so ${user.name} gets the image that its agent has for that tag`,
       );
-    await setImage(cluster, user.name, image);
-    if (user.isJob || (await replicasOf(cluster, user.name)).every(isStopped)) {
+    await setImage(deployed, user.name, image);
+    if (user.isJob || (await replicasOf(deployed, user.name)).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
-    } else if (await becomesHealthy(cluster, user.name)) {
+    } else if (await becomesHealthy(deployed, user.name)) {
       print(`${user.name} runs version ${tag}`);
     } else {
-      await setImage(cluster, user.name, user.image);
+      await setImage(deployed, user.name, user.image);
       warn(`${user.name} did not become healthy with ${tag}, and returns to its last version`);
       return;
     }
@@ -83,30 +78,17 @@ async function rollback(
 /** The services and jobs of an application; none if the name means something else. */
 async function deployedMembers(cluster: DeployedCluster, typed: string): Promise<string[]> {
   const declared = [...((await declarationsOn(cluster))?.values() ?? [])];
-  const known = declared.map(({ name, spec }) => ({
-    service: name,
-    application: spec?.application,
-  }));
+  const known = declared.map(({ name, spec }) => ({ service: name, application: spec?.application }));
   return membersOf(typed, known).map(({ service }) => service);
 }
 
 async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {
-  const generation = await nextGeneration(cluster, name);
-  const { missed } = await mastersOf(cluster).all("set-image", {
-    name,
-    image,
-    generation: Number(generation),
-  });
+  const masters = mastersOf(cluster);
+  // This computer's clock may be wrong, so the largest generation that a master proposes counts.
+  const proposed = (await masters.each("next-generation", { name })).flatMap(({ result }) => result ?? []);
+  if (proposed.length === 0) throw new Error(`no master answers; see: npx ${COMMAND} status`);
+  const { missed } = await masters.all("set-image", { name, image, generation: Math.max(...proposed) });
   if (missed.length === 0) return;
   warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
   process.exitCode = 1;
-}
-
-/** The largest generation that a master proposes. This computer's clock may be wrong. */
-async function nextGeneration(cluster: DeployedCluster, name: string): Promise<string> {
-  const proposed = (await mastersOf(cluster).each("next-generation", { name })).flatMap(
-    ({ result }) => result ?? [],
-  );
-  if (proposed.length === 0) throw new Error(`no master answers; see: npx ${COMMAND} status`);
-  return `${Math.max(...proposed)}`;
 }

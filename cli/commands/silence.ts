@@ -1,16 +1,16 @@
-import { userInfo } from "node:os";
 import { Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { jobNames } from "../../client/cluster/jobs";
 import { alertmanagerOf } from "../../client/cluster/monitoring/alertmanager";
 import { ALL, endSilences, silence } from "../../client/cluster/monitoring/silences";
-import { declaredReplicas, type ReplicaStatus } from "../../client/cluster/replicas";
+import { declaredReplicas } from "../../client/cluster/replicas";
 import { fullName } from "../../client/cluster/service-names";
 import { CLUSTER_HELP } from "../command-line/help";
 import { parser } from "../command-line/parsers";
 import { readDuration } from "../../client/terminal/past-time";
 import { print } from "../../client/terminal/print";
+import { userName } from "../../client/terminal/user-name";
 
 const duration = parser("a length of time, like 30m, 2h or 7d", (text) => readDuration(text) || undefined);
 
@@ -27,25 +27,17 @@ export const command: Command = new Command("silence")
     const deployed = await cluster();
     const ask = alertmanagerOf(deployed);
     const what = await subjectOf(deployed, typed);
-    const ended = (count: number) =>
-      count === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`;
-    const line =
-      options.end === true
-        ? ended(endSilences(ask, what))
-        : silence(ask, { what, seconds: options.for, by: userInfo().username });
-    print(line);
+    if (!options.end) print(silence(ask, { what, seconds: options.for, by: userName() }));
+    else
+      print(endSilences(ask, what) === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`);
   });
 
 /** The full name, if this is the short name of a service, job or volume. */
 async function subjectOf(deployed: DeployedCluster, typed: string): Promise<string> {
   if (typed === ALL || !/^[a-z][\w-]*$/.test(typed)) return typed;
-  let replicas: ReplicaStatus[];
-  try {
-    replicas = await declaredReplicas(deployed);
-  } catch {
-    // You may want a silence because the masters are down.
-    return typed;
-  }
+  // You may want a silence because the masters are down.
+  const replicas = await declaredReplicas(deployed).catch(() => undefined);
+  if (replicas === undefined) return typed;
   const volumes = deployed.volumes?.map(({ name }) => name) ?? [];
   return fullName(typed, [...replicas, ...(await jobNames(deployed)), ...volumes]) ?? typed;
 }

@@ -1,7 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { hostOf } from "../../client/cluster/nodes";
 import { explainFailedSsh } from "../../client/cluster/ssh/changed-host-key";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../client/cluster/ssh/ssh-args";
@@ -18,13 +17,11 @@ export const command: Command = new Command("ssh")
   .argument("<node>", "master-1, agent-2, or an address")
   .argument("[command...]", "put -- before a command with options")
   .addHelpText("after", HELP)
-  .action(async (node: string, command: string[]) => ssh(await cluster(), node, command));
-
-/** Opens a shell on a node, or runs a command there; the exit code is that of ssh. */
-async function ssh(cluster: DeployedCluster, node: string, command: readonly string[]): Promise<void> {
-  const host = await hostOf(cluster, node);
-  // The words may be options of ssh, such as -L.
-  const { status } = spawnSync("ssh", [...sshArgs(cluster, host, "own"), ...command], { stdio: "inherit" });
-  if (status === SSH_COULD_NOT_CONNECT) explainFailedSsh(sshArgs(cluster, host, "own"));
-  process.exitCode = status ?? 2;
-}
+  .action(async (node: string, words: string[]) => {
+    const deployed = await cluster();
+    const login = sshArgs(deployed, await hostOf(deployed, node), "own");
+    // The words may be options of ssh, such as -L.
+    const { status } = spawnSync("ssh", [...login, ...words], { stdio: "inherit" });
+    if (status === SSH_COULD_NOT_CONNECT) explainFailedSsh(login);
+    process.exitCode = status ?? 2;
+  });

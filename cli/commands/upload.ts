@@ -3,7 +3,7 @@ import { Command } from "commander";
 import type { UploadManifest } from "../../lib/contracts/upload-format";
 import { synthesizedProject } from "../../client/cluster/chosen-cluster";
 import type { DeployedProject } from "../../client/cluster/deployed-cluster";
-import { skipSynthOption } from "../command-line/synth-option";
+import { skipSynthOption } from "../command-line/deploy-options";
 import type { SynthOptions } from "../../client/stacks/current-stacks";
 import { StackRunner } from "../../client/terraform/stack-runner";
 import { declaredUploads, UploadSession } from "../../client/cluster/volumes/uploads";

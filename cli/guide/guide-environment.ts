@@ -1,19 +1,7 @@
 /** Variables that programs need in any environment, including those for an SSH agent and for proxies. */
 const BASE = [
-  ...[
-    "PATH",
-    "HOME",
-    "USER",
-    "LOGNAME",
-    "SHELL",
-    "LANG",
-    "LC_ALL",
-    "TERM",
-    "TMPDIR",
-    "TZ",
-    "CI",
-    "SSH_AUTH_SOCK",
-  ],
+  ...["PATH", "HOME", "USER", "LOGNAME", "SHELL", "SSH_AUTH_SOCK"],
+  ...["LANG", "LC_ALL", "TERM", "TMPDIR", "TZ", "CI"],
   ...["http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_FILE"],
 ];
 

@@ -1,24 +1,9 @@
 import type { GuideReport, Outcome, StepReport } from "./guide-report";
 import type { Guide, Step } from "./parse-guide";
-import { type StepEnd, StepShell } from "./step-shell";
+import { type StepEnd, StepShell, type StepShellOptions } from "./step-shell";
 
-/** Options for a run of a guide. */
-export interface GuideRunOptions {
-  /** Name of the guide's file in messages. */
-  readonly file: string;
-  /** The whole environment of the steps. */
-  readonly env: Readonly<Record<string, string>>;
-  /** Folder in which the first step runs. */
-  readonly directory: string;
-  /** Maximum seconds for a step. */
-  readonly stepTimeoutSec: number;
-  /** Prints the output of the steps, and the runner's own messages. */
-  readonly write: (text: string) => void;
-  /**
-   * Called after each step.
-   *
-   * @default - none
-   */
+/** Options for a run of a guide. `write` also gets the runner's own messages. */
+export interface GuideRunOptions extends StepShellOptions {
   readonly onStepEnd?: () => void;
 }
 
@@ -47,8 +32,7 @@ export class GuideRun {
     private readonly guide: Guide,
     private readonly options: GuideRunOptions,
   ) {
-    const { file, env, directory, stepTimeoutSec: limitSec } = options;
-    this.shell = new StepShell({ file, env, directory, limitSec, write: (text) => this.hear(text) });
+    this.shell = new StepShell({ ...options, write: (text) => this.hear(text) });
   }
 
   /** Runs the steps of the guide in order, and skips those that make no sense after a failure or an interrupt. */
@@ -115,10 +99,7 @@ export class GuideRun {
     return wasInterrupted ? "interrupted" : "failed";
   }
 
-  private record(
-    { phase, title, line, hidden }: Step,
-    end: Omit<StepReport, keyof Omit<Step, "commands">>,
-  ): void {
+  private record({ phase, title, line, hidden }: Step, end: Omit<StepReport, keyof Step>): void {
     this.steps.push({ phase, title, line, hidden, ...end });
   }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { constants } from "node:os";
 import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { exitOf } from "../../client/terminal/interrupt";
 import { isOldBash, withChecks } from "./old-bash";
 import type { Step } from "./parse-guide";
 
@@ -25,7 +25,7 @@ export interface StepShellOptions {
   /** Environment of the first step. Each later step gets the environment that the one before it left. */
   readonly env: Readonly<Record<string, string>>;
   readonly directory: string;
-  readonly limitSec: number;
+  readonly stepTimeoutSec: number;
   /** Receives the output of the steps. */
   readonly write: (text: string) => void;
 }
@@ -53,29 +53,27 @@ export class StepShell {
     const child = this.spawn(commands);
     this.running = child;
     if (child.pid !== undefined) this.groups.push(child.pid);
-    const handedOn = read(child.stdio[3] as Readable);
+    let handedOn = "";
+    (child.stdio[3] as Readable).setEncoding("utf8").on("data", (chunk: string) => (handedOn += chunk));
+    const closed = new Promise((done) => child.once("close", done));
     let timedOut = false;
-    const limit = setTimeout(() => {
+    let limit = setTimeout(() => {
       timedOut = true;
       this.interrupt();
-      limitOfGrace = setTimeout(() => this.signal(child, "SIGKILL"), GRACE_MS);
-    }, this.options.limitSec * 1000);
-    let limitOfGrace: NodeJS.Timeout | undefined;
-    const code = await ended(child).finally(() => {
-      clearTimeout(limit);
-      clearTimeout(limitOfGrace);
-      this.running = undefined;
-    });
+      limit = setTimeout(() => signalGroup(child.pid, "SIGKILL"), GRACE_MS);
+    }, this.options.stepTimeoutSec * 1000);
+    const code = await exitOf(child).finally(() => clearTimeout(limit));
+    await Promise.race([closed, sleep(DRAIN_MS, undefined, { ref: false })]);
+    this.running = undefined;
     // a killed step passes nothing on
-    const state = handedOn.text().replace(ENDED, "");
-    if (state !== "") this.state = state;
-    const isCutShort = this.isOld && code === 0 && !ENDED.test(handedOn.text());
+    this.state = handedOn.replace(ENDED, "") || this.state;
+    const isCutShort = this.isOld && code === 0 && !ENDED.test(handedOn);
     return { code: isCutShort ? 1 : code, timedOut };
   }
 
   /** Passes Ctrl-C to the running step and all processes it started. */
   public interrupt(): void {
-    if (this.running !== undefined) this.signal(this.running, "SIGINT");
+    signalGroup(this.running?.pid, "SIGINT");
   }
 
   /** Kills the running step, and all background processes of earlier steps. */
@@ -108,34 +106,11 @@ export class StepShell {
     handOver.on("error", () => undefined).end(this.state ?? "");
     return child;
   }
-
-  private signal({ pid }: ChildProcess, signal: NodeJS.Signals): void {
-    if (pid !== undefined) signalGroup(pid, signal);
-  }
 }
 
-function read(stream: Readable): { text(): string } {
-  let text = "";
-  stream.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
-  return { text: () => text };
-}
-
-/** Waits for the end of a step and of its output. Background processes may keep the output open, so that wait is limited. */
-async function ended(child: ChildProcess): Promise<number> {
-  const closed = new Promise<void>((done) => child.once("close", () => done()));
-  const code = await new Promise<number>((done, fail) => {
-    child.once("error", fail);
-    child.once("exit", (status, signal) =>
-      done(status ?? 128 + (signal === null ? 0 : constants.signals[signal])),
-    );
-  });
-  await Promise.race([closed, sleep(DRAIN_MS, undefined, { ref: false })]);
-  return code;
-}
-
-function signalGroup(group: number, signal: NodeJS.Signals): void {
+function signalGroup(group: number | undefined, signal: NodeJS.Signals): void {
   try {
-    process.kill(-group, signal);
+    if (group !== undefined) process.kill(-group, signal);
   } catch (error) {
     // all processes of the group have ended
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;

@@ -1,20 +1,13 @@
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { Template } from "../../client/stacks/template";
 import { isOnPath } from "../../client/terminal/find-program";
+import { exitOf } from "../../client/terminal/interrupt";
 import { type ImagePlace, imageParts, MANIFEST_FILE, USER_DATA_FILE } from "./packer-template";
 
-/** An image in AWS. */
-export interface MadeImage {
-  /** Its id: `ami-…`. */
-  readonly id: string;
-  readonly region: string;
-  /** User that logs in to its machines. */
-  readonly sshUser: string;
-}
+type Manifest = { builds: { artifact_id: string }[] };
 
 /**
  * Makes an image for the nodes of a stack with Packer, which prints its progress and removes everything but the image.
@@ -28,7 +21,7 @@ export async function makeImage(
   name: string,
   place: ImagePlace,
   env: NodeJS.ProcessEnv,
-): Promise<MadeImage> {
+): Promise<Record<"id" | "region" | "sshUser", string>> {
   const { template, userData, sshUser } = imageParts(stack, name, place);
   if (!isOnPath("packer")) {
     throw new Error("there is no packer on PATH; install it: https://developer.hashicorp.com/packer/install");
@@ -39,7 +32,9 @@ export async function makeImage(
     fs.writeFileSync(path.join(directory, USER_DATA_FILE), userData);
     await packer(directory, env, "init", ".");
     await packer(directory, env, "build", ".");
-    return { ...artifactIn(path.join(directory, MANIFEST_FILE)), sshUser };
+    const { builds } = JSON.parse(fs.readFileSync(path.join(directory, MANIFEST_FILE), "utf8")) as Manifest;
+    const [region = "", id = ""] = builds.at(-1)?.artifact_id.split(":") ?? [];
+    return { id, region, sshUser };
   } finally {
     fs.rmSync(directory, { recursive: true, force: true });
   }
@@ -50,13 +45,7 @@ async function packer(directory: string, env: NodeJS.ProcessEnv, ...args: string
   // Packer removes its machine before it ends
   const wait = (): void => undefined;
   process.on("SIGINT", wait);
-  const [code] = (await once(child, "exit").finally(() => process.off("SIGINT", wait))) as [number | null];
+  const code = await exitOf(child).finally(() => process.off("SIGINT", wait));
   if (code !== 0)
     throw new Error(`packer ${args[0]} failed, see above; nothing is left in AWS unless it says so`);
-}
-
-function artifactIn(manifest: string): { readonly id: string; readonly region: string } {
-  const { builds } = JSON.parse(fs.readFileSync(manifest, "utf8")) as { builds: { artifact_id: string }[] };
-  const [region = "", id = ""] = builds.at(-1)?.artifact_id.split(":") ?? [];
-  return { id, region };
 }

@@ -7,17 +7,9 @@ import { metadataOf } from "../../client/stacks/resource-metadata";
 
 /** Where Packer makes an image. */
 export interface ImagePlace {
-  /**
-   * AWS region.
-   *
-   * @default - that of your AWS profile
-   */
+  /** By default, that of your AWS profile. */
   readonly region?: string;
-  /**
-   * Subnet of the machine that becomes the image. Packer must reach a public address in it.
-   *
-   * @default - one of the default VPC
-   */
+  /** Packer must reach a public address in it. By default, one of the default VPC. */
   readonly subnet?: string;
 }
 
@@ -90,11 +82,7 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
  *
  * @throws Error if it has none
  */
-export function masterOf(template: Template): {
-  readonly address: string;
-  readonly ami: string;
-  readonly userData: Buffer;
-} {
+export function masterOf(template: Template): { address: string; ami: string; userData: Buffer } {
   for (const { address, args } of resourcesOf(template, "aws_instance")) {
     const [text] = /[A-Za-z0-9+/=]{200,}/.exec(String(args.user_data_base64)) ?? [""];
     const settings = userDataFiles(text).find(({ path }) => path === NODE_ENV_PATH);

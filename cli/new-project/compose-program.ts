@@ -1,6 +1,7 @@
 /** Fits the `main.ts` of a new project to its Compose file. */
 import type { Inspection } from "../../lib/compose/inspection";
 import type { Remedy } from "../../lib/compose/remedies";
+import { printable } from "../../client/terminal/printable";
 import type { ClusterPlan } from "./cluster-plan";
 import { portsLine, routesLine } from "./cluster-program";
 import { choicesFor } from "./service-flags";
@@ -28,6 +29,16 @@ export function routeLines({ services }: Inspection): string[] {
   return services.flatMap(({ name, routes }) =>
     routes.map(({ url, effect }) => `${url}: ${name}, ${effect}`),
   );
+}
+
+/** Names the secrets without which the first plan would stop. `compose` and `new` print it. */
+export function unsetSecretLines({ unsetSecrets }: Inspection): string[] {
+  if (unsetSecrets.length === 0) return [];
+  return [
+    "A deploy or a rehearsal stops until you set these variables, which look like secrets:",
+    `  ${printable(unsetSecrets.join(", "))}`,
+    "Set them in .env beside the Compose file. If one is meant to be empty, write NAME= there.",
+  ];
 }
 
 /** Whether a route from a proxy's settings gets a certificate from Let's Encrypt. */

@@ -1,14 +1,10 @@
 /** The checks and the advice for `new --domain`. */
 import { isIPv4 } from "node:net";
+import { hasPublicName } from "../../lib/mesos/workloads/task-properties/task-route";
 import type { ClusterPlan } from "./cluster-plan";
 import { routeLines } from "./compose-program";
 import type { Inspection } from "./inspect-compose";
-import { fromLibrary } from "./library";
 import { isPrivate } from "./own-address";
-
-const { hasPublicName } = fromLibrary(
-  "./lib/mesos/workloads/task-properties/task-route",
-) as typeof import("../../lib/mesos/workloads/task-properties/task-route");
 
 /** Advice for a domain that the file's own proxy is not known to serve over HTTPS. */
 export function proxyDomainAdvice(domain: string, service: string): string {

@@ -7,14 +7,14 @@ import { domainRoute } from "./cluster-program";
 export const EXAMPLE: Omit<Workload, "isPublic"> = { needs: { cpus: 1, memoryMiB: 1024 }, volumeGiB: 10 };
 
 export function exampleProgram(template: string, plan: ClusterPlan): string {
-  const [program, route] = [withOwnBucket(fitted(template, plan)), domainRoute(plan)];
+  // All accounts of AWS share the names of buckets.
+  const program = fitted(template, plan).replace(
+    /(?<=^const bucket = ".*-)0{8}/m,
+    randomBytes(4).toString("hex"),
+  );
+  const route = domainRoute(plan);
   if (route === undefined) return program;
   return program.replace(/(routes: \[\{ )(.*?)\/\/.*/, `$1${route.properties}, $2${route.comment}`);
-}
-
-/** All accounts of AWS share the names of buckets. */
-function withOwnBucket(program: string): string {
-  return program.replace(/(?<=^const bucket = ".*-)0{8}/m, randomBytes(4).toString("hex"));
 }
 
 /** Lowers the reservations of the tasks below their default, which stays their limit. One machine cannot spread replicas. */

@@ -1,17 +1,19 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { Inspection } from "../../lib/compose/inspection";
+import "../../lib/app/preload";
+import { ComposeMount } from "../../lib/compose/planning/compose-service-options";
+import { filesIn } from "../../lib/compose/reading/project";
+import { projectNameOf } from "../../lib/compose/application-files";
+import { inspectCompose as inspect, type Inspection } from "../../lib/compose/inspection";
 import type { Remedy } from "../../lib/compose/remedies";
 import type { WebPort } from "../../lib/compose/web-port";
 import { applicationName, nameFromFolder } from "./application-name";
-import { fromLibrary } from "./library";
 import { choicesFor } from "./service-flags";
 
 export type { Inspection };
 
-type Library = typeof import("../../lib/compose/inspection");
-type Options = Parameters<Library["inspectCompose"]>[0];
+type Options = Parameters<typeof inspect>[0];
 
 /**
  * Asks the library what would become of a Compose file. Without an `applicationName`, it proposes one.
@@ -25,13 +27,8 @@ export function inspectCompose(options: Options, mayBeOnAws = true): Inspection 
   if (missing !== undefined) throw new Error(`there is no file ${JSON.stringify(missing)}; correct the path`);
   const outdir = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-compose-"));
   try {
-    fromLibrary("./lib/app/preload");
     const name = options.applicationName ?? proposedName(options);
-    return (fromLibrary("./lib/compose/inspection") as Library).inspectCompose(
-      { ...options, applicationName: name },
-      outdir,
-      mayBeOnAws,
-    );
+    return inspect({ ...options, applicationName: name }, outdir, mayBeOnAws);
   } catch (error) {
     // These commands have no construct whose path could help.
     const message = (error as Error).message
@@ -46,9 +43,6 @@ export function inspectCompose(options: Options, mayBeOnAws = true): Inspection 
 
 /** The property `services` for the flags of a command. */
 export function serviceOptions(remedies: readonly Remedy[], page?: WebPort): Options["services"] {
-  const { ComposeMount } = fromLibrary(
-    "./lib/compose/planning/compose-service-options",
-  ) as typeof import("../../lib/compose/planning/compose-service-options");
   const entries = [...remedies, ...(page ? [page] : [])].map(({ service }) => {
     const { skip, skipRoutes, ignoreKeys, mounts } = choicesFor(service, remedies);
     const options = {
@@ -65,9 +59,6 @@ export function serviceOptions(remedies: readonly Remedy[], page?: WebPort): Opt
 
 /** Whether the files use the name of their project, and get it from their folder, which each clone may name differently. */
 export function usesFolderName(files: readonly string[]): boolean {
-  const { filesIn } = fromLibrary(
-    "./lib/compose/reading/project",
-  ) as typeof import("../../lib/compose/reading/project");
   const usesName = files
     .flatMap((file) => (fs.statSync(file).isDirectory() ? filesIn(file) : file))
     .some((file) => /\$\{?COMPOSE_PROJECT_NAME\b/.test(fs.readFileSync(file, "utf8")));
@@ -76,9 +67,6 @@ export function usesFolderName(files: readonly string[]): boolean {
 
 /** The name that the Compose project gives itself. */
 function ownName({ files = ["."], envFiles }: Options): string | undefined {
-  const { projectNameOf } = fromLibrary(
-    "./lib/compose/application-files",
-  ) as typeof import("../../lib/compose/application-files");
   const absolute = (file: string) => path.resolve(file);
   return projectNameOf({ files: files.map(absolute), envFiles: envFiles?.map(absolute) });
 }

@@ -1,22 +1,12 @@
 /** Chooses the size of a machine that is master and agent. Offers and prices come from the library. */
+import { Construct } from "constructs";
+import { type Costs, costsIn } from "../../lib/guard/costs";
+import { ITEMS, priceTable } from "../../lib/guard/prices";
+import { instanceSize, type MachineSize } from "../../lib/machine/instance-type";
+import { masterResourcesOf } from "../../lib/mesos/cluster/common/agent-size";
+import { EXECUTOR, thousandths } from "../../lib/mesos/workloads/placement/demand";
 import type { InspectedService } from "../../lib/compose/inspection";
-import type { Costs } from "../../lib/guard/costs";
-import type { MachineSize } from "../../lib/machine/instance-type";
 import type { Workload } from "./cluster-plan";
-import { fromLibrary } from "./library";
-
-const { Construct } = fromLibrary("constructs") as typeof import("constructs");
-const { costsIn } = fromLibrary("./lib/guard/costs") as typeof import("../../lib/guard/costs");
-const { ITEMS, priceTable } = fromLibrary("./lib/guard/prices") as typeof import("../../lib/guard/prices");
-const { instanceSize } = fromLibrary(
-  "./lib/machine/instance-type",
-) as typeof import("../../lib/machine/instance-type");
-const { masterResourcesOf } = fromLibrary(
-  "./lib/mesos/cluster/common/agent-size",
-) as typeof import("../../lib/mesos/cluster/common/agent-size");
-const { EXECUTOR, thousandths } = fromLibrary(
-  "./lib/mesos/workloads/placement/demand",
-) as typeof import("../../lib/mesos/workloads/placement/demand");
 
 /** The region of a project whose user names none. */
 export const DEFAULT_REGION = "eu-west-1";

@@ -9,10 +9,10 @@ import { copyInstalled, install } from "./install";
 import type { Inspection } from "./inspect-compose";
 import { findOrigin, type Origin, packOrigin, VENDOR } from "./packages";
 import { planCluster } from "./plan-cluster";
-import { unsetSecretLines } from "./secret-advice";
+import { unsetSecretLines } from "./compose-program";
 import { SECRETS_FILE } from "./secrets";
 import { flagFor, remediesIn } from "./service-flags";
-import { inSteps } from "./steps";
+import { inSteps } from "./run-step";
 import { realSurroundings } from "./surroundings";
 import { writeTemplate } from "./template-files";
 
@@ -82,13 +82,7 @@ export function printAdvice(
 ): void {
   print(["", ...notes].join("\n"));
   if (todos.length > 0)
-    print(
-      [
-        "",
-        "Before you deploy (a rehearsal needs none of this):",
-        ...todos.map((todo) => todo.replace(/^/gm, "  ")),
-      ].join("\n"),
-    );
+    print(`\nBefore you deploy (a rehearsal needs none of this):\n${todos.join("\n").replace(/^/gm, "  ")}`);
   const unset = inspection ? unsetSecretLines(inspection) : [];
   if (unset.length > 0) print(["", ...unset].join("\n"));
   if (compose?.some((file) => isBeside(file, folder)))

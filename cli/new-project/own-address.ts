@@ -21,14 +21,8 @@ export function isPrivate(host: string): boolean {
 /** The public address of this computer, as a list of one network. On a terminal, the user confirms it. */
 export async function publicAddress(around: Surroundings): Promise<string[] | undefined> {
   around.print(`asking ${ADDRESS_SERVICE} for your address`);
-  const { stdout } = await around.run("curl", [
-    "-4",
-    "--fail",
-    "--silent",
-    "--max-time",
-    "4",
-    ADDRESS_SERVICE,
-  ]);
+  const options = ["-4", "--fail", "--silent", "--max-time", "4"];
+  const { stdout } = await around.run("curl", [...options, ADDRESS_SERVICE]);
   const found = isIPv4(stdout.trim()) ? network(stdout.trim()) : undefined;
   const address = await answerTo("Your public address or network", found, network, around);
   return address === undefined ? undefined : [address];

@@ -21,7 +21,9 @@ export async function planAws(
   workload: Workload,
   around: Surroundings,
 ): Promise<AwsPlan> {
-  const region = options.region ?? (await answerTo("AWS region", usualRegion(around), regionName, around));
+  // Scripts get the same project everywhere. Only a question proposes the region of the shell.
+  const usual = (around.ask && (around.env.AWS_REGION || around.env.AWS_DEFAULT_REGION)) || DEFAULT_REGION;
+  const region = options.region ?? (await answerTo("AWS region", usual, regionName, around));
   const keyName =
     options.keyPair ??
     (await answerTo(`Name of your key pair in ${region}, or of a new one`, undefined, keyPairName, around));
@@ -56,11 +58,6 @@ export async function planAws(
     ],
     todos: todos.filter((todo) => todo !== undefined),
   };
-}
-
-/** Scripts get the same project everywhere. Only a question proposes the region of the shell. */
-function usualRegion({ ask, env }: Surroundings): string {
-  return (ask && (env.AWS_REGION || env.AWS_DEFAULT_REGION)) || DEFAULT_REGION;
 }
 
 async function privateKey(

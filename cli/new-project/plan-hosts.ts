@@ -69,14 +69,11 @@ export async function planHosts(
 
 /** Weave has the same port on all hosts, so another port of SSH is not enough. */
 function refuseTwins(targets: readonly SshTarget[]): void {
-  const seen = new Set<string>();
-  for (const { host } of targets) {
-    if (seen.has(host))
-      throw new Error(
-        `each --host must have an address of its own, got ${JSON.stringify(host)} twice; name it once`,
-      );
-    seen.add(host);
-  }
+  const twin = targets.map(({ host }) => host).find((host, index, all) => all.indexOf(host) < index);
+  if (twin === undefined) return;
+  throw new Error(
+    `each --host must have an address of its own, got ${JSON.stringify(twin)} twice; name it once`,
+  );
 }
 
 /** The jump host, if all hosts have the same one. */

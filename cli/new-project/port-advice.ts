@@ -1,15 +1,11 @@
 /** The notes of `new` on the ports of a Compose file, and on its own proxy. */
-import type { ListedPort, PortSummary } from "../../lib/compose/ports/summary";
+import { type ListedPort, portList, type PortSummary } from "../../lib/compose/ports/summary";
 import { COMMAND } from "../../client/terminal/command-name";
 import type { ClusterPlan } from "./cluster-plan";
 import { proxyDomainAdvice } from "./domain";
-import { fromLibrary } from "./library";
 
 /** A line for each service, and for each reason why its ports stay closed. */
 export function portLines(ports: readonly (ListedPort & { readonly reason?: string })[]): string[] {
-  const { portList } = fromLibrary(
-    "./lib/compose/ports/summary",
-  ) as typeof import("../../lib/compose/ports/summary");
   const groups = new Map(ports.map((one) => [`${one.service} ${one.reason}`, one]));
   return [...groups.values()].map(({ service, reason }) => {
     const list = portList(ports.filter((one) => one.service === service && one.reason === reason));

@@ -1,7 +1,7 @@
 /** The flags of `compose` and `new` that set options of services, so that a refused file can run without an edit. */
 import type { Command } from "commander";
 import type { Remedy } from "../../lib/compose/remedies";
-import { parser } from "../command-line/parsers";
+import { parser, repeated } from "../command-line/parsers";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The flags as they were parsed. */
@@ -32,10 +32,7 @@ export function addServiceFlags(command: Command): void {
       const [, service, part] = FORMS[form].exec(text) ?? [];
       return service === undefined ? undefined : { kind, service, part };
     });
-    command.option(`${flag} <${form}>`, `${help}; may be repeated`, (text, earlier: Remedy[] = []) => [
-      ...earlier,
-      read(text),
-    ]);
+    command.option(`${flag} <${form}>`, `${help}; may be repeated`, repeated(read));
   }
 }
 

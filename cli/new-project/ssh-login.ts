@@ -62,15 +62,11 @@ export async function sshTarget(
       `--host must lead to a user and an IPv4 address or a host name, got ${JSON.stringify(`${user}@${host}`)}; write it like admin@203.0.113.7`,
     );
   }
-  const tokens: Partial<Record<string, string>> = {
-    "%d": "~",
-    "%h": host,
-    "%n": given.host,
-    "%p": port,
-    "%r": user,
-  };
+  const tokens: Partial<Record<string, string>> = { d: "~", h: host, n: given.host, p: port, r: user };
   const files = all("identityfile")
-    .map((file) => file.replace(/%./g, (token) => tokens[token] ?? token).replace(/\.pub$/, ""))
+    .map((file) =>
+      file.replace(/%(.)/g, (token, letter: string) => tokens[letter] ?? token).replace(/\.pub$/, ""),
+    )
     // A hardware token wants a touch for each of the many logins.
     .filter((file) => !file.endsWith("_sk"));
   const held = keysIn(agentSocket(all("identityagent")[0] ?? "SSH_AUTH_SOCK", env));
@@ -124,15 +120,8 @@ async function logIn(
       fs.writeFileSync(`${folder}/${index}.pub`, `${held.line}\n`);
       return `${folder}/${index}.pub`;
     });
-    const login = [
-      "-4",
-      "-n",
-      "-F",
-      "/dev/null",
-      ...options,
-      ...files.flatMap((file) => ["-i", file]),
-      ...argumentsFor(target),
-    ];
+    const identities = files.flatMap((file) => ["-i", file]);
+    const login = ["-4", "-n", "-F", "/dev/null", ...options, ...identities, ...argumentsFor(target)];
     const { stdout, stderr } = await run("ssh", [...login, "printenv SSH_CONNECTION"]);
     // ssh prints this before the agent signs, for which a password manager may wait longer than we do
     const accepted = keys.find((_, index) => stderr.includes(`Server accepts key: ${files[index]} `));

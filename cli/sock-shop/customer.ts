@@ -50,7 +50,10 @@ export class Customer {
   /** Makes one visit after another until told to stop. The request that is under way then does not count. */
   public async shop(stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
-      this.enter();
+      this.name = `load-test-${randomUUID()}`;
+      this.item = "";
+      this.visits++;
+      this.cookies.clear();
       for (const step of VISIT) {
         const next = performance.now() + 1000 / this.rate;
         await this.take(step, stop);
@@ -64,18 +67,13 @@ export class Customer {
     this.agent.destroy();
   }
 
-  private enter(): void {
-    this.name = `load-test-${randomUUID()}`;
-    this.item = "";
-    this.visits++;
-    this.cookies.clear();
-  }
-
   private async take(step: Step, stop: AbortSignal): Promise<void> {
     const began = performance.now();
     const outcome = await this.ask(step, stop).then(
       (answer) => this.judge(step, answer),
-      (error: NodeJS.ErrnoException) => ({ trouble: causeOf(error) }),
+      ({ code, message }: NodeJS.ErrnoException) => ({
+        trouble: code === "ECONNRESET" ? "connection closed" : (code ?? message),
+      }),
     );
     if (!stop.aborted) this.onOutcome(step, outcome, performance.now() - began);
   }
@@ -106,21 +104,13 @@ export class Customer {
       },
     };
     return new Promise((resolve, reject) => {
-      const sent = this.protocol.request(
-        `${this.url}${path}${query?.({ name, item }) ?? ""}`,
-        options,
-        (response) => {
-          const { statusCode: status = 0, headers: answered } = response;
-          const cookies = answered["set-cookie"] ?? [];
-          text(response).then((page) => resolve({ status, cookies, body: page }), reject);
-        },
-      );
+      const url = `${this.url}${path}${query?.({ name, item }) ?? ""}`;
+      const sent = this.protocol.request(url, options, (response) => {
+        const [status, cookies] = [response.statusCode ?? 0, response.headers["set-cookie"] ?? []];
+        text(response).then((page) => resolve({ status, cookies, body: page }), reject);
+      });
       sent.on("timeout", () => sent.destroy(new Error("timed out"))).on("error", reject);
       sent.end(json);
     });
   }
-}
-
-function causeOf({ code, message }: NodeJS.ErrnoException): string {
-  return code === "ECONNRESET" ? "connection closed" : (code ?? message);
 }

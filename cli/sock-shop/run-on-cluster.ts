@@ -1,10 +1,33 @@
 import type { RunEvent } from "../../lib/contracts/requests/run-once";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { launchingMaster, runOnce, statusText } from "../../client/cluster/run-once";
-import { COMMAND } from "../../client/terminal/command-name";
-import { progress } from "../../client/terminal/print";
-import { type LoadTestTask, loadTestTask } from "./load-test-task";
+import { launchingMaster, oneOffDefinition, runOnce, statusText } from "../../client/cluster/run-once";
+import { progress, warn } from "../../client/terminal/print";
 import { verdictOf } from "./locust-verdict";
+
+/** Settings of the load test's task. */
+interface LoadTestTask {
+  readonly image: string;
+  readonly clients: number;
+  /** Total of all clients. */
+  readonly requests: number;
+}
+
+/** Load test image of Sock Shop's authors, in the version that they run themselves. */
+export const LOAD_TEST_IMAGE = "weaveworksdemos/load-test:0.1.1";
+
+const SHOP = "http://front-end.mesos-executeinstance.weave.local:8079";
+
+/**
+ * Definition of the task. It runs Locust, which exits with an error if a request failed.
+ *
+ * @see https://github.com/microservices-demo/microservices-demo/blob/master/deploy/kubernetes/manifests-loadtest/loadtest-dep.yaml
+ */
+export function loadTestTask({ image, clients, requests }: LoadTestTask): object {
+  const load = `--clients=${clients} --hatch-rate=5 --num-request=${requests}`;
+  const value = `exec locust --host=${SHOP} -f /config/locustfile.py ${load} --no-web 2>&1`;
+  const container = { name: "load-test", image, cpus: 0.2, memory: 256, visits: "front-end" };
+  return oneOffDefinition(container, { shell: true, value, user: "root" });
+}
 
 /** How long the pull of its image and the whole test may take, in seconds. */
 const TIMEOUT_SEC = 600;
@@ -23,7 +46,7 @@ export async function runOnCluster(
   test: LoadTestTask,
   stop: AbortSignal,
 ): Promise<number> {
-  const task = { definition: loadTestTask(`load-test-${Date.now()}`, test), limitSec: TIMEOUT_SEC };
+  const task = { definition: loadTestTask(test), limitSec: TIMEOUT_SEC };
   let output = "";
   const onEvent = (event: RunEvent): void => {
     if (event.kind !== "stdout") return;
@@ -35,6 +58,6 @@ export async function runOnCluster(
   if (ending.state !== "TASK_FINISHED") progress(statusText(ending));
   if (!ending.hasRun) return 2;
   const { code, reason } = verdictOf(ending.state === "TASK_FINISHED" ? 0 : 1, output);
-  if (reason !== undefined) process.stderr.write(`${COMMAND}: ${reason}\n`);
+  if (reason !== undefined) warn(reason);
   return code;
 }

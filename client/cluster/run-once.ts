@@ -1,5 +1,6 @@
 import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../lib/contracts/requests/run-once";
 import { warn } from "../terminal/print";
+import { VISITS_LABEL } from "../../lib/contracts/policy-format";
 import type { DeployedCluster } from "./deployed-cluster";
 import { mastersOf } from "./launcher";
 import { overSsh } from "./launcher/over-ssh";
@@ -45,4 +46,39 @@ export function runOnce(
 export function statusText({ task, state, seconds, message }: LastStatus): string {
   const details = message ? (state === undefined ? `\n${message}` : `, '${message}'`) : "";
   return `${task}: ${state ?? "no state"} after ${seconds}s${details}`;
+}
+
+/** A container that a command starts. */
+export interface OneOffImage {
+  readonly name: string;
+  readonly image: string;
+  readonly cpus: number;
+  /** In MiB. */
+  readonly memory: number;
+  /** The protected service that it may reach, or `*` for all. */
+  readonly visits: string;
+  /** @default true */
+  readonly cached?: boolean;
+}
+
+/** Its definition for Mesos, as the launcher would make it for a task. */
+export function oneOffDefinition(
+  { name, image, cpus, memory, visits, cached }: OneOffImage,
+  command: object,
+): object {
+  const scalar = (resource: string, value: number) => ({ name: resource, type: "SCALAR", scalar: { value } });
+  return {
+    name,
+    task_id: { value: `${name}-${Date.now()}` },
+    agent_id: { value: "" },
+    resources: [scalar("cpus", cpus), scalar("mem", memory)],
+    command,
+    container: {
+      type: "MESOS",
+      hostname: name,
+      mesos: { image: { type: "DOCKER", cached, docker: { name: image } } },
+      network_infos: [{ name: "weave" }],
+    },
+    labels: { labels: [{ key: VISITS_LABEL, value: visits }] },
+  };
 }

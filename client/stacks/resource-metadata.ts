@@ -1,4 +1,4 @@
-import { type OutlinedService } from "../../lib/compose/service-outline";
+import type { OutlinedService } from "../../lib/compose/service-outline";
 import { METADATA_KEY, type ResourceMetadata } from "../../lib/contracts/resource-metadata";
 import { allResourcesOf, type Block, type Template } from "./template";
 
@@ -25,12 +25,13 @@ export function withConstructPaths(template: Template): (line: string) => string
     );
 }
 
-/** The path of each resource's construct below its stack, by the resource's address. */
-export function constructPaths(template: Template): Map<string, string> {
+/** The path of each resource's construct below its stack, by the resource's address. With a scope, only those below that path. */
+export function constructPaths(template: Template, scope?: string): Map<string, string> {
   return new Map(
     allResourcesOf(template).flatMap(({ address, args }) => {
       const path = pathOf(args);
-      return path === undefined ? [] : [[address, path.slice(path.indexOf("/") + 1)] as const];
+      const start = `${scope ?? path?.split("/")[0]}/`;
+      return path?.startsWith(start) ? [[address, path.slice(start.length)] as const] : [];
     }),
   );
 }

@@ -49,6 +49,11 @@ export function readStack(folder: string): Template {
   return readSynthesized<Template>(path.join(folder, STACK_FILE));
 }
 
+/** Reads all stacks that were synthesized last, by their names. */
+export function readProject(project: string): Map<string, Template> {
+  return new Map(stackNames(project).map((name) => [name, readStack(stackFolder(project, name))]));
+}
+
 /**
  * Reads a JSON file that cdktf has written.
  *

@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { constants } from "node:os";
 import type { ChildProcess } from "node:child_process";
 
 /** Handling of Ctrl-C and SIGTERM during a rehearsal. */
@@ -26,6 +28,20 @@ export function oncePerInterrupt(interrupt: () => unknown): () => void {
     last = performance.now();
     if (isNew) interrupt();
   };
+}
+
+/** Calls a function at Ctrl-C, SIGTERM and a closed terminal, with the exit code for that. Returns the function that ends this. */
+export function onEndSignals(listener: (exitCode: number) => void): () => void {
+  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+  const call = (signal: NodeJS.Signals) => listener(128 + constants.signals[signal]);
+  for (const signal of signals) process.on(signal, call);
+  return () => signals.forEach((signal) => process.off(signal, call));
+}
+
+/** Waits for a program. If a signal has ended it, the exit code is 128 plus the signal's number, as in shells. */
+export async function exitOf(child: ChildProcess): Promise<number> {
+  const [code, signal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
+  return code ?? 128 + constants.signals[signal];
 }
 
 /** A signal that aborts at the first Ctrl-C. A second one ends this process, as usual. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import type { Context, Remote } from "../../../machines/agent/copy/system/local-end";
 import { streamOf } from "../../../client/cluster/ssh/stream";
-import { loadProgram } from "../../../cli/commands/cp/program";
+import { loadProgram } from "../../../cli/commands/cp/index";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 const { program, copyFromAgent, copyToAgents } = loadProgram();

@@ -1,4 +1,4 @@
-import { testReport } from "../../../cli/commands/alerts/index";
+import { testReport } from "../../../cli/commands/alerts";
 
 test("alerts --test sends nothing if the heartbeat is the only channel, and says so", async () => {
   const ask = jest.fn(() => [JSON.stringify([{ name: "nobody" }, { name: "heartbeat" }])]);

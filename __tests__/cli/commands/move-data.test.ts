@@ -8,7 +8,7 @@ import { command } from "../../../cli/commands/move-data";
 import type { DataLoss } from "../../../lib/contracts/data-losses";
 import { dataRecords, lostData } from "../../../cli/deploy/kept-data";
 import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
-import { readStack, stackNames } from "../../../client/stacks/stack-files";
+import { readProject, readStack } from "../../../client/stacks/stack-files";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 
 jest.mock("../../../client/cluster/chosen-cluster");
@@ -36,7 +36,7 @@ const TASKS = ["db", "web"].map((name) => ({ name, task: name, volumes: [{ name:
 const TEMPLATE = {
   "//": { mesos: { "one/Cluster": { name: "home", tasks: TASKS } } },
   resource: {
-    null_resource: { offer: { "//": "/Volumes/Host-1/Offer" } },
+    null_resource: { offer: { "//": { metadata: { path: "one/Cluster/Volumes/Host-1/Offer" } } } },
     terraform_data: { record: { input: { compose_data: JSON.stringify({ services: TASKS }) } } },
   },
 };
@@ -54,7 +54,7 @@ async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]
   const withPlan = (_: object, use: (planned: object) => unknown) =>
     use({ plan: { resource_changes: [CHECK, ...changes] }, template: {} });
   jest.mocked(synthesizedProject).mockReturnValue({ stack: "one", cluster } as never);
-  jest.mocked(stackNames).mockReturnValue(["one"]);
+  jest.mocked(readProject).mockReturnValue(new Map([["one", TEMPLATE]]));
   jest.mocked(readStack).mockReturnValue(TEMPLATE as never);
   jest.mocked(StackRunner).open.mockReturnValue({ template: TEMPLATE, hasServices: true, withPlan } as never);
   jest.mocked(dataRecords).mockReturnValue(["record"]);

@@ -1,4 +1,4 @@
-import { parseRequest, withFullNames } from "../../../cli/commands/scale/requests";
+import { parseRequest, withFullNames } from "../../../cli/commands/scale/index";
 
 const numbers = (...words: string[]) =>
   Object.fromEntries(

@@ -2,7 +2,7 @@ import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import { command } from "../../../cli/commands/replace";
 import { MachineStack } from "../../../cli/deploy/machines/machine-stack";
-import { readStack } from "../../../client/stacks/stack-files";
+import { StackRunner } from "../../../client/terraform/stack-runner";
 
 jest.mock("../../../client/cluster/chosen-cluster", () => ({
   owningMachines: (project: object) => project,
@@ -10,10 +10,6 @@ jest.mock("../../../client/cluster/chosen-cluster", () => ({
 }));
 jest.mock("../../../cli/deploy/machines/machine-stack");
 jest.mock("../../../client/cluster/volumes/carry-folders");
-jest.mock("../../../client/stacks/stack-files", () => ({
-  ...jest.requireActual<object>("../../../client/stacks/stack-files"),
-  readStack: jest.fn(),
-}));
 jest.mock("../../../client/terminal/print");
 jest.mock("../../../client/terraform/stack-runner");
 
@@ -25,7 +21,9 @@ test.each([
   const plan = jest.spyOn(MachineStack, "plan").mockRejectedValue(new Error("planned"));
   const cluster = () => Promise.resolve({ name: "shop" });
   const agent = { tags: { [CLUSTER_TAG]: "shop", Name: "shop-agent-1" } };
-  jest.mocked(readStack).mockReturnValue({ resource: { aws_instance: { agent } } });
+  jest
+    .mocked(StackRunner)
+    .open.mockReturnValue({ template: { resource: { aws_instance: { agent } } } } as never);
   jest.mocked(synthesizedProject).mockReturnValue({ folder: ".", stack: "shop", cluster } as never);
 
   await expect(command.parseAsync(["agent-1", ...options], { from: "user" })).rejects.toThrow("planned");

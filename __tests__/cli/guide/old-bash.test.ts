@@ -26,7 +26,13 @@ beforeAll(() => {
 
 async function codesOf(...steps: string[]): Promise<number[]> {
   const env = { PATH: `${directory}/bin:${process.env.PATH}` };
-  const shell = new StepShell({ file: "guide.md", env, directory, limitSec: 600, write: () => undefined });
+  const shell = new StepShell({
+    file: "guide.md",
+    env,
+    directory,
+    stepTimeoutSec: 600,
+    write: () => undefined,
+  });
   const codes: number[] = [];
   for (const commands of steps) codes.push((await shell.run({ commands: `\n${commands}` } as Step)).code);
   return codes;

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { loadTestTask } from "../../../cli/sock-shop/load-test-task";
+import { loadTestTask } from "../../../cli/sock-shop/run-on-cluster";
 import {
   type LoadResult,
   misses,
@@ -260,8 +260,8 @@ describe("the command sock-shop load-test, interrupted", () => {
 
 describe("the load test as a task", () => {
   it("is run as its authors run it, on the network of the tasks", () => {
-    expect(loadTestTask("load-test-1", { image: "x/load-test:1", clients: 3, requests: 40 })).toMatchObject({
-      task_id: { value: "load-test-1" },
+    expect(loadTestTask({ image: "x/load-test:1", clients: 3, requests: 40 })).toMatchObject({
+      task_id: { value: expect.stringMatching(/^load-test-\d+$/) },
       command: {
         value:
           "exec locust --host=http://front-end.mesos-executeinstance.weave.local:8079 -f /config/locustfile.py " +

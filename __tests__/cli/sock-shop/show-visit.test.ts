@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { showVisit } from "../../../cli/sock-shop/show-visit";
+import { showVisit } from "../../../cli/sock-shop/run-load";
 import { VISIT } from "../../../cli/sock-shop/visit";
 
 /** Visits a shop on loopback, in which one path may fail. */

@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { SECRETS_FILE } from "../../../cli/commands/change-passwords/secrets-file";
 import type { LabMachine } from "../../../simulation/lab";
 import { mesosAnswers } from "../recovery/new-secrets";
 import { mustSucceed, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";
+import { SECRETS_FILE } from "../../../cli/new-project/secrets";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 
 const CHANGE = "npx cdktf-mesos change-passwords --auto-approve";

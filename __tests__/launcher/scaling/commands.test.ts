@@ -2,7 +2,7 @@ import { status } from "../../../machines/launcher/commands/reports/status";
 import type { TaskInfo } from "../../../machines/runtime/model/definition";
 import { writeScale } from "../../../machines/launcher/model/scale";
 import { routesFile } from "../../../machines/launcher/routes/service-routes";
-import { parseRequest } from "../../../cli/commands/scale/requests";
+import { parseRequest } from "../../../cli/commands/scale/index";
 import {
   agentJson,
   definitionOf,

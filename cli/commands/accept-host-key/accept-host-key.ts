@@ -17,7 +17,7 @@ import { print, warn } from "../../../client/terminal/print";
 import { type Machine, machineAt, machinesOf, namedMachine, refusedMachine } from "./machines";
 import { kindOf, shownKeys } from "./shown-keys";
 
-export interface AcceptOptions {
+interface AcceptOptions {
   /** With `SHA256:`. */
   readonly fingerprint?: string;
   readonly address?: { readonly host: string; readonly port: string };
@@ -112,13 +112,13 @@ async function replaceKey(
   key: HostKey,
   isNamed: boolean,
 ): Promise<void> {
-  const { record } = machineLogin(machine.cluster, machine.host);
+  const login = machineLogin(machine.cluster, machine.host);
   comparison(machine, recorded, key).forEach(print);
   if (!isNamed) {
-    howToCheck(record, key).forEach(print);
+    howToCheck(login.record, key).forEach(print);
     await ask();
   }
-  acceptKey(machineLogin(machine.cluster, machine.host), key);
+  acceptKey(login, key);
   print(`The key of ${machine.name} is recorded on this computer.`);
 }
 

@@ -1,9 +1,7 @@
-import { createRequire } from "node:module";
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
 import { WHERE_TO_RUN } from "../../command-line/help";
-import type { AcceptOptions } from "./accept-host-key";
-
-const require = createRequire(__filename);
+import { fingerprint, parser } from "../../command-line/parsers";
+import { acceptHostKeys } from "./accept-host-key";
 
 const HELP = `
 It shows the recorded and the new fingerprint and how to check it, and asks. It
@@ -21,27 +19,15 @@ Exit codes:
   2  the machine does not answer or has another fingerprint, you did not
      confirm, or an argument is wrong`;
 
+const address = parser("a name or an IPv4 address, with an optional port: 192.0.2.11:2222", (text) => {
+  const [, host, port = "22"] = /^(\w[\w.-]*)(?::(\d{1,5}))?$/.exec(text) ?? [];
+  return host === undefined ? undefined : { host, port };
+});
+
 export const command: Command = new Command("accept-host-key")
   .description("Trust the new SSH host key of a machine.")
   .argument("[machine]", "master-1, agent-2, bastion, an address, or the name in the error (default: all)")
   .option("--fingerprint <SHA256:…>", "do not ask; accept only the key with this fingerprint", fingerprint)
   .option("--address <host[:port]>", "where a machine answers that is not deployed yet", address)
   .addHelpText("after", HELP)
-  .action((machine: string | undefined, options: AcceptOptions) =>
-    (require("./accept-host-key") as typeof import("./accept-host-key")).acceptHostKeys(machine, options),
-  );
-
-/** Also takes a whole line of `ssh-keygen -l`. */
-export function fingerprint(text: string): string {
-  const hash = /(?:^|SHA256:)([A-Za-z0-9+/]{43})(?![A-Za-z0-9+/])/.exec(text)?.[1];
-  if (hash !== undefined) return `SHA256:${hash}`;
-  throw new InvalidArgumentError("It must be SHA256: and 43 characters, as ssh-keygen -l prints it.");
-}
-
-function address(text: string): AcceptOptions["address"] {
-  const [, host, port = "22"] = /^(\w[\w.-]*)(?::(\d{1,5}))?$/.exec(text) ?? [];
-  if (host !== undefined) return { host, port };
-  throw new InvalidArgumentError(
-    "It must be a name or an IPv4 address, with an optional port: 192.0.2.11:2222.",
-  );
-}
+  .action(acceptHostKeys);

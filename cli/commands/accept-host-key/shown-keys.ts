@@ -48,11 +48,10 @@ export function* shownKeys(
     const [key] = recordedKeys(scratch);
     fs.rmSync(file);
     if (key !== undefined) yield key;
-    else if (error || !stderr.includes("no matching host key type"))
-      throw new Error(`${name} could not be reached: ${error?.message ?? reasonIn(stderr)}`);
+    else if (error || !stderr.includes("no matching host key type")) {
+      const reason =
+        error?.message ?? explainedRefusal(stderr).trim().split(/\r?\n/).map(printable).join("; ");
+      throw new Error(`${name} could not be reached: ${reason}`);
+    }
   }
-}
-
-function reasonIn(stderr: string): string {
-  return explainedRefusal(stderr).trim().split(/\r?\n/).map(printable).join("; ");
 }

@@ -1,12 +1,8 @@
 /** Decides whether a cluster can get more masters, and where an interrupted run continues. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import {
-  allResourcesOf,
-  listOf,
-  type Template,
-  type TemplateResource,
-} from "../../../client/stacks/template";
+import { allResourcesOf, listOf, type Template } from "../../../client/stacks/template";
 import type { Plan, StateResource } from "../../../client/terraform/plan";
+import { constructPaths } from "../../../client/stacks/resource-metadata";
 
 /** Addresses of the resources that are deployed one after another. */
 export interface Growth {
@@ -31,11 +27,8 @@ export function growthOf(
   path: string,
   state: readonly StateResource[],
 ): Growth | undefined {
-  const find = (part: string): TemplateResource | undefined =>
-    allResourcesOf(template).find(
-      ({ args }) =>
-        (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path === `${path}/${part}`,
-    );
+  const paths = constructPaths(template, path);
+  const find = (part: string) => allResourcesOf(template).find(({ address }) => paths.get(address) === part);
   const [record, second, third] = ["MasterCount/Record", "Join/Master2", "Join/Master3"].map(find);
   const declared = countIn(record?.args.input);
   if (!record || !second || !third || declared !== 3) {

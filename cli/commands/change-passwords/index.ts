@@ -1,12 +1,7 @@
-import { createRequire } from "node:module";
 import type { Command } from "commander";
 import { WHERE_TO_RUN } from "../../command-line/help";
 import { collect } from "../../command-line/parsers";
-import { stepCommand } from "../../command-line/step-options";
-import { afterSynth, requireTerminal } from "../../deploy/start";
-import type { ChangeOptions } from "./change-passwords";
-
-const require = createRequire(__filename);
+import { applying, stepCommand } from "../../command-line/deploy-options";
 
 const HELP = `
 It creates a secret, saves it in secrets.auto.tfvars, and sends all machines the
@@ -32,8 +27,6 @@ export const command: Command = stepCommand("change-passwords")
   .option("--keep-secret", "create no secret; send the one that a deploy would use")
   .option("--skip <node>", "leave out a machine that is down; may be given several times", collect)
   .addHelpText("after", HELP)
-  .action(async (options: ChangeOptions) => {
-    requireTerminal(options);
-    const load = () => require("./change-passwords") as typeof import("./change-passwords");
-    await (await afterSynth(options, load)).changePasswords(options);
-  });
+  .action(
+    applying(() => (require("./change-passwords") as typeof import("./change-passwords")).changePasswords),
+  );

@@ -1,6 +1,5 @@
 /** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
 import * as path from "node:path";
-import { text } from "node:stream/consumers";
 import type { Declaration } from "../../../lib/contracts/declaration-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";
@@ -12,11 +11,13 @@ import {
   isStopped,
   type ReplicaStatus,
 } from "../../../client/cluster/replicas";
-import { outputOf, startScript } from "../../../client/cluster/ssh/stream";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { progress } from "../../../client/terminal/print";
+import { asRoot } from "../../../client/cluster/as-root";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
-const SCRIPT = path.join(__dirname, "bin/pause-cluster");
+/** On each master, it lists the services and jobs that the command has stopped. A second run starts them, also from another computer. */
+const NOTE = "/var/lib/cdktf-mesos/stopped-for-passwords";
 
 /** How many services are stopped or started at the same time. */
 const AT_ONCE = 6;
@@ -52,8 +53,9 @@ export function workloadsAmong(
  * @throws Error if a master could not start one of them again
  */
 export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
-  const { replicas, declarations } = await installedOn(cluster);
-  const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n")).filter(Boolean);
+  const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
+  const replicas = await installedReplicas(cluster);
+  const noted = await onMasters(cluster, `[ ! -e ${NOTE} ] || cat ${NOTE}`);
   const workloads = workloadsAmong(replicas, declarations, noted);
   // After an interruption, or without Mesos, only this command can bring the cluster back.
   if (noted.length === 0 && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
@@ -65,8 +67,12 @@ export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads>
 async function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[]): Promise<void> {
   const problems: string[] = [];
   for (const master of cluster.masters.slice(1)) {
-    const { replicas, declarations } = await installedOn({ ...cluster, masters: [master] });
-    const known = [...replicas.map(({ service }) => service), ...declarations.map(({ name }) => name)];
+    const alone = { ...cluster, masters: [master] };
+    const declarations = await askAny(alone, "declarations", {}).catch(noneWithoutLauncher);
+    const known = [
+      ...(await installedReplicas(alone)).map(({ service }) => service),
+      ...declarations.map(({ name }) => name),
+    ];
     const missing = names.filter((name) => !known.includes(name));
     if (missing.length > 0) problems.push(`  ${master}: ${missing.join(", ")}`);
   }
@@ -82,14 +88,6 @@ async function requireOnAllMasters(cluster: DeployedCluster, names: readonly str
   );
 }
 
-/** Asks the first master. */
-async function installedOn(
-  cluster: DeployedCluster,
-): Promise<{ replicas: ReplicaStatus[]; declarations: Declaration[] }> {
-  const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
-  return { replicas: await installedReplicas(cluster), declarations };
-}
-
 /** The replicas that the first master declares. */
 export function installedReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
   return declaredReplicas(cluster).catch(noneWithoutLauncher);
@@ -103,19 +101,24 @@ function noneWithoutLauncher(error: Error): [] {
 
 /** Stops the tasks cleanly, while the old passwords still work. */
 export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
-  await onMasters(cluster, "note", ...workloads.services, ...workloads.jobs);
+  const names = [...workloads.services, ...workloads.jobs].map(shellWord).join(" ");
+  const write = [`mkdir -p ${path.dirname(NOTE)}`, `printf '%s\\n' ${names} >${NOTE}.new`];
+  await onMasters(cluster, ...write, `sync ${NOTE}.new`, `mv ${NOTE}.new ${NOTE}`);
   // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
   if (await mesosAnswers(cluster)) await forEach(cluster, "pause", workloads);
   else progress("  Mesos does not answer, so no task can be stopped; going on");
 }
 
+/** Only the old password opens ZooKeeper's data. The masters elect a leader again without it, and their own logs keep the agents. */
 export async function stopMesos(cluster: DeployedCluster): Promise<void> {
-  await onMasters(cluster, "stop-mesos");
+  const stop =
+    "[ ! -e /etc/systemd/system/zookeeper.service ] || systemctl stop mesos-master.service zookeeper.service";
+  await onMasters(cluster, stop, "rm -rf /var/lib/zookeeper/version-2");
 }
 
 export async function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
   await forEach(cluster, "resume", workloads);
-  await onMasters(cluster, "forget");
+  await onMasters(cluster, `rm -f ${NOTE}`);
 }
 
 function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
@@ -141,8 +144,6 @@ async function forEach(
   if (problems.size > 0) throw new Error([...problems].join("; "));
 }
 
-function onMasters(cluster: DeployedCluster, ...args: string[]): Promise<string[]> {
-  return Promise.all(
-    cluster.masters.map((host) => text(outputOf(startScript(cluster, host, SCRIPT, ...args)))),
-  );
+async function onMasters(cluster: DeployedCluster, ...commands: string[]): Promise<string[]> {
+  return (await Promise.all(cluster.masters.map((host) => asRoot(cluster, host, commands)))).flat();
 }

@@ -1,8 +1,9 @@
 /** Finds the resources through which a cluster gets its passwords. */
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
-import { allResourcesOf, type Template } from "../../../client/stacks/template";
+import type { Template } from "../../../client/stacks/template";
 import type { Plan, StateResource } from "../../../client/terraform/plan";
-import { SECRETS_FILE } from "./secrets-file";
+import { SECRETS_FILE } from "../../new-project/secrets";
+import { constructPaths } from "../../../client/stacks/resource-metadata";
 
 /** Addresses of resources. */
 export interface PasswordResources {
@@ -24,12 +25,11 @@ export interface PasswordResources {
  * @throws Error if the stack does not create that cluster
  */
 export function passwordResources(template: Template, cluster: string): PasswordResources {
-  const find = (wanted: string, pattern: RegExp) =>
-    allResourcesOf(template).flatMap(({ type, address, args }) => {
-      const path = (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path ?? "";
-      const isOwn = type === wanted && path.startsWith(`${cluster}/`);
-      return isOwn && pattern.test(path.slice(cluster.length + 1)) ? [address] : [];
-    });
+  const paths = constructPaths(template, cluster);
+  const find = (type: string, pattern: RegExp) =>
+    [...paths].flatMap(([address, path]) =>
+      address.startsWith(`${type}.`) && pattern.test(path) ? address : [],
+    );
   const [record] = find("terraform_data", /^Join\/KeyLayout$/);
   if (record === undefined) throw new Error(`the stack does not create the cluster ${cluster}`);
   return {

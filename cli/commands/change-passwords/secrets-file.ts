@@ -6,8 +6,7 @@ import * as path from "node:path";
 import { ignoreInGit } from "../../../lib/contracts/git-ignore";
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
-
-export const SECRETS_FILE = "secrets.auto.tfvars";
+import { SECRETS_FILE } from "../../new-project/secrets";
 
 /** @throws Error if Git tracks the file, so that the next commit would publish the secret */
 export function requireUntracked(project: string): void {
@@ -29,12 +28,8 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
   const checksum = createHash("sha256").update(secret).digest("hex").slice(0, 8);
   const link = path.join(project, SECRETS_FILE);
   const file = fs.existsSync(link) ? fs.realpathSync(link) : link;
-  const text = withWord(
-    withWord(textOrEmpty(file), SECRETS, secret, env),
-    CHECKSUMS,
-    `${clusterName}:${checksum}`,
-    env,
-  );
+  const withSecret = withWord(textOrEmpty(file), SECRETS, secret, env);
+  const text = withWord(withSecret, CHECKSUMS, `${clusterName}:${checksum}`, env);
   ignoreInGit(project, [SECRETS_FILE]);
   // The file may have the only copy of other passwords, so it is never half written.
   const draft = `${file}.new`;
@@ -59,9 +54,6 @@ function withWord(text: string, name: string, word: string, env: NodeJS.ProcessE
     );
   const words = `${env[`TF_VAR_${name}`] ?? ""} ${saved ?? ""} ${word}`.match(/[\w:-]+/g);
   const value = `"${[...new Set(words)].join(" ")}"`;
-  return saved === undefined ? withLine(text, `${name} = ${value}`) : text.replace(line, `$1${value}`);
-}
-
-function withLine(text: string, line: string): string {
-  return `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${line}\n`;
+  if (saved !== undefined) return text.replace(line, `$1${value}`);
+  return `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${name} = ${value}\n`;
 }

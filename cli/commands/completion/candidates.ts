@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { COMMANDS, loadCommand } from "..";
 import { addClusterOptions, commandIn } from "../../command-line/cluster-options";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
-import { readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
+import { readProject, stackNames } from "../../../client/stacks/stack-files";
 
 /**
  * The completions of the last of these arguments. Without any, the shell offers files. It runs no synth and asks no machine, so that Tab
@@ -44,9 +44,8 @@ function argumentValues(command: Command, position: number, begun: string, proje
   if (argument === undefined) return [];
   const takes = (word: string) => argument.name().includes(word);
   const stacks = stackNames(project);
-  const tasks = (takes("service") || takes("volume") ? stacks : [])
-    .flatMap((stack) => clusterSummaries(readStack(stackFolder(project, stack))))
-    .flatMap(([, cluster]) => cluster.tasks ?? []);
+  const templates = takes("service") || takes("volume") ? [...readProject(project).values()] : [];
+  const tasks = templates.flatMap(clusterSummaries).flatMap(([, cluster]) => cluster.tasks ?? []);
   const services = takes("service") ? tasks.map(({ name }) => name) : [];
   const takesApplication = /\bapplications?\b/.test(argument.description);
   return [

@@ -1,11 +1,8 @@
-import { createRequire } from "node:module";
 import { Command } from "commander";
 import { collect } from "../../command-line/parsers";
 import { addServiceFlags, remediesIn, type ServiceFlags } from "../../new-project/service-flags";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { print } from "../../../client/terminal/print";
-
-const require = createRequire(__filename);
 
 const HELP = `
 It needs no project and changes nothing. It reads .env and the shell's variables as Docker Compose does, and prints the names

@@ -1,8 +1,7 @@
 import type { Remedy } from "../../../lib/compose/remedies";
-import { propertyName, routeLines } from "../../new-project/compose-program";
+import { propertyName, routeLines, unsetSecretLines } from "../../new-project/compose-program";
 import type { Inspection } from "../../new-project/inspect-compose";
 import { portLines } from "../../new-project/port-advice";
-import { unsetSecretLines } from "../../new-project/secret-advice";
 import { flagFor, remedyLines } from "../../new-project/service-flags";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { plural } from "../../../lib/contracts/plural";
@@ -57,13 +56,10 @@ export function reportLines(
 }
 
 function choiceLines({ envFiles, profiles }: Choices): string[] {
+  const place = "into .env beside the Compose file.";
   return [
-    ...(envFiles ? ["new has no --env-file: put those variables into .env beside the Compose file."] : []),
-    ...(profiles
-      ? [
-          `new has no --profile: put COMPOSE_PROFILES=${profiles.join(",")} into .env beside the Compose file.`,
-        ]
-      : []),
+    ...(envFiles ? [`new has no --env-file: put those variables ${place}`] : []),
+    ...(profiles ? [`new has no --profile: put COMPOSE_PROFILES=${profiles.join(",")} ${place}`] : []),
   ];
 }
 

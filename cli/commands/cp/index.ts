@@ -1,4 +1,5 @@
-import { constants } from "node:os";
+import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
 import { Command } from "commander";
 import type { Flags } from "../../../machines/agent/copy/messages";
 import type { Context } from "../../../machines/agent/copy/system/local-end";
@@ -9,9 +10,11 @@ import { wholeNumber } from "../../command-line/parsers";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { progress, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/printable";
+import { onEndSignals } from "../../../client/terminal/interrupt";
+import type * as Copy from "../../../machines/agent/copy/main";
+import { findOrigin } from "../../new-project/packages";
 import { Meter } from "./meter";
 import { endsOf } from "./places";
-import { loadProgram } from "./program";
 import { type Choice, remotesOf } from "./remotes";
 
 const HELP = `
@@ -83,11 +86,10 @@ async function copy(
     },
   };
   // An exit removes the local stage, and closes the input of ssh, after which the agent removes its own.
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
-    process.on(signal, () => {
-      context.warn(`interrupted; ${outcome}`);
-      process.exit(128 + constants.signals[signal]);
-    });
+  onEndSignals((exitCode) => {
+    context.warn(`interrupted; ${outcome}`);
+    process.exit(exitCode);
+  });
   try {
     if (isUpload) await copyToAgents(isTar ? process.stdin : local, remotes, context);
     else for (const remote of remotes) await copyFromAgent(remote, isTar ? process.stdout : local, context);
@@ -101,4 +103,15 @@ async function copy(
   }
   const names = [...new Set(remotes.map(({ name }) => name))].join(", ");
   if (!options.quiet) progress(`copied ${meter.amount} ${isUpload ? "to" : "from"} ${names}`);
+}
+
+/** Loads the bundle of `machines/agent/copy`, which comes with the library. `program` is its text. */
+export function loadProgram(): typeof Copy & { readonly program: Buffer } {
+  const { library } = findOrigin();
+  const bundler = join(library, "machines/bundle.js");
+  const built = existsSync(bundler)
+    ? (require(bundler) as { builtFolder(): string }).builtFolder()
+    : join(library, "lib");
+  const file = join(built, "machine/upload-bundle/copy.js");
+  return { ...(require(file) as typeof Copy), program: readFileSync(file) };
 }

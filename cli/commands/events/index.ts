@@ -78,13 +78,8 @@ async function events(
   const past = merged.take();
   // a service that was removed has events; a short name has none, and neither has a misspelt one
   const found = typed.filter((name) => past.some(({ service }) => service === name));
-  const names = [
-    ...found,
-    ...(await deployedNames(
-      cluster,
-      typed.filter((name) => !found.includes(name)),
-    )),
-  ];
+  const others = typed.filter((name) => !found.includes(name));
+  const names = [...found, ...(await deployedNames(cluster, others))];
   if (typed.length === 1 && names[0] !== typed[0]) return events(cluster, names, options);
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time, service = "" }: ClusterEvent) =>
@@ -104,7 +99,8 @@ async function events(
 
 async function askMasters(cluster: DeployedCluster, service?: string): Promise<MergedEvents> {
   const merged = new MergedEvents();
-  const onEvent = (some: readonly ClusterEvent[], master: string) => addAll(merged, master, some);
+  const onEvent = (some: readonly ClusterEvent[], master: string) =>
+    some.forEach((one) => merged.add(master, plainEvent(one)));
   const answers = await mastersOf(cluster).each("events", { service }, { onEvent });
   const failures = answers.flatMap(({ error }) => (error ? failureOf(error) : []));
   if (failures.length === answers.length)
@@ -117,10 +113,6 @@ function failureOf({ host, code, message }: LauncherError): string {
   return code === "no-launcher"
     ? `${host} records no events, because it has no launcher; deploy first`
     : `${host}: ${message}`;
-}
-
-function addAll(merged: MergedEvents, master: string, events: readonly ClusterEvent[]): void {
-  for (const event of events) merged.add(master, plainEvent(event));
 }
 
 /** Prints new events until Ctrl-C, or until nobody reads them. */
@@ -153,7 +145,7 @@ async function followMaster(
   let isReported = false;
   const onEvent = (some: readonly ClusterEvent[]) => {
     isReported = false;
-    addAll(merged, master, some);
+    for (const event of some) merged.add(master, plainEvent(event));
   };
   while (!signal.aborted) {
     try {

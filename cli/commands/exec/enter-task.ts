@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
@@ -13,6 +12,7 @@ import { printOutput, streamOn } from "../../../client/cluster/ssh/stream";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../../client/cluster/ssh/ssh-args";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
+import { onEndSignals } from "../../../client/terminal/interrupt";
 
 const SCRIPT = path.join(__dirname, "bin/enter-task");
 
@@ -47,11 +47,10 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
   const ssh = spawn("ssh", words, { stdio: [entry.isDetached ? "ignore" : "inherit", "pipe", "pipe"] });
   endingErrors(ssh);
   let interrupt: number | undefined;
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
-    process.on(signal, () => {
-      interrupt = 128 + os.constants.signals[signal];
-      ssh.kill();
-    });
+  onEndSignals((exitCode) => {
+    interrupt = exitCode;
+    ssh.kill();
+  });
   process.on("exit", () => ssh.kill());
   const [status] = await Promise.all([
     hasTerminal ? once(ssh, "close").then(([code]) => code as number | null) : printOutput(ssh),

@@ -1,13 +1,15 @@
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
-import { cluster } from "../../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { cluster as chosenCluster } from "../../../client/cluster/chosen-cluster";
 import { askAny } from "../../../client/cluster/launcher";
 import { firstToAnswer, runScript } from "../../../client/cluster/ssh/run";
 import { numberParser } from "../../command-line/parsers";
 import { printReport } from "../../../client/terminal/print";
-import { healthAddresses, healthLines, healthOf, type ServiceHealth } from "./service-health";
+import type { ResultOf } from "../../../lib/contracts/requests";
+import { serviceHost } from "../../../client/cluster/nodes";
+import { plural } from "../../../lib/contracts/plural";
+import { textTable } from "../../../client/terminal/text-table";
 
 const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
 
@@ -29,15 +31,16 @@ export const command: Command = new Command("health")
   .description("Check inside the cluster whether all services and their dependencies are healthy.")
   .option("--timeout <seconds>", "how long to wait until all are healthy", seconds, 30)
   .addHelpText("after", HELP)
-  .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
+  .action(health);
 
-async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
+async function health({ timeout }: { timeout: number }): Promise<void> {
+  const cluster = await chosenCluster();
   const addresses = healthAddresses(await askAny(cluster, "health-checks", {}));
   if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
   const agent = firstToAnswer(cluster, cluster.agents);
   const found = new Map<string, ServiceHealth>();
   const unhealthy = () => addresses.filter(({ service }) => found.get(service)?.trouble !== "");
-  for (const deadline = Date.now() + timeoutSec * 1000; ; await sleep(POLL_MS)) {
+  for (const deadline = Date.now() + timeout * 1000; ; await sleep(POLL_MS)) {
     const asked = unhealthy();
     const args = asked.map(({ url }) => url);
     const answers = runScript(cluster, agent, { file: ASK_HEALTH, args });
@@ -45,4 +48,78 @@ async function health(cluster: DeployedCluster, timeoutSec: number): Promise<voi
     if (unhealthy().length === 0 || Date.now() + POLL_MS > deadline) break;
   }
   printReport({ lines: healthLines([...found.values()]), ok: unhealthy().length === 0 });
+}
+
+/** A service with a health check over HTTP, and the URL of that check. */
+interface HealthAddress {
+  readonly service: string;
+  readonly url: string;
+}
+
+/** Health of a service. */
+interface ServiceHealth {
+  readonly service: string;
+  /** Why it is unhealthy; empty when it is healthy. */
+  readonly trouble: string;
+}
+
+/** The URLs of health checks, by the names of their services inside the cluster. */
+export function healthAddresses(checks: ResultOf<"health-checks">): HealthAddress[] {
+  return checks
+    .map(({ service, port, path = "/" }) => ({
+      service,
+      url: `http://${serviceHost(service)}:${port}${path}`,
+    }))
+    .sort((one, other) => one.service.localeCompare(other.service));
+}
+
+/**
+ * Health of each service, from the output of `ask-health`. A service is healthy when it answers and reports no dependency that is
+ * not OK.
+ */
+export function healthOf(addresses: readonly HealthAddress[], answers: string): ServiceHealth[] {
+  const byUrl = new Map(answers.split("\n").map((line) => [line.split("\t")[0], line.split("\t").slice(1)]));
+  return addresses.map(({ service, url }) => {
+    const [status = "000", why = "", body = ""] = byUrl.get(url) ?? [];
+    if (status === "000") return { service, trouble: `no answer: ${why || "unknown cause"}` };
+    if (!status.startsWith("2")) return { service, trouble: `answered ${status}` };
+    return { service, trouble: troubleIn(body) };
+  });
+}
+
+/** Table for people, at most 80 columns wide: the health of each service, and how many are healthy. */
+export function healthLines(services: readonly ServiceHealth[]): string[] {
+  const widest = Math.max(...services.map(({ service }) => service.length), "service".length);
+  const room = 80 - widest - "  unhealthy  ".length;
+  const rows = services.flatMap(({ service, trouble }) => {
+    const [first = "", ...others] = folded(trouble, room);
+    return [
+      [service, trouble === "" ? "healthy" : "unhealthy", first],
+      ...others.map((line) => ["", "", line]),
+    ];
+  });
+  const healthy = services.filter(({ trouble }) => trouble === "").length;
+  const sum = `${healthy} of ${plural(services.length, "service is", "services are")} healthy`;
+  return [...textTable(["service", "health", "because"], rows), "", sum];
+}
+
+/** Wraps a text at this width; a longer word gets a line of its own. */
+function folded(text: string, width: number): string[] {
+  return text.match(new RegExp(`(?! ).{1,${width}}(?= |$)|[^ ]+`, "g")) ?? [];
+}
+
+/** Dependencies that a service reports as not OK. Services answer 200 even without their database, and only the body shows it. */
+function troubleIn(body: string): string {
+  const parts = partsIn(body).filter(({ status }) => status !== "OK");
+  return parts.map(({ service, status }) => `${service} is ${status}`).join(", ");
+}
+
+/** Dependencies in the answer of a service; none if it does not list any. */
+function partsIn(body: string): readonly { readonly service: string; readonly status: string }[] {
+  try {
+    const { health } = JSON.parse(body) as { health?: unknown };
+    return Array.isArray(health) ? (health as { service: string; status: string }[]) : [];
+  } catch {
+    return [];
+  }
 }

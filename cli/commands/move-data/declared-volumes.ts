@@ -2,8 +2,9 @@ import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { contains } from "../../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
-import { readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
-import { resourcesOf, type Template } from "../../../client/stacks/template";
+import { readProject } from "../../../client/stacks/stack-files";
+import type { Template } from "../../../client/stacks/template";
+import { constructPaths } from "../../../client/stacks/resource-metadata";
 
 /** A task with volumes, as the comment of a synthesized stack lists it. */
 export interface DeclaredTask {
@@ -20,19 +21,17 @@ type Mounted = Omit<DeclaredTask["volumes"][number], "path">;
 
 /** The tasks with volumes on the cluster, without the mount that keeps an image's `VOLUME`. */
 export function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
-  const summaries = (stack: string) =>
-    clusterSummaries(readStack(stackFolder(folder, stack))).map(([, summary]) => summary);
-  const clusters = summaries(home).map(({ name }) => name);
-  return stackNames(folder).flatMap((stack) =>
-    summaries(stack)
-      .filter(({ name, isImported }) => clusters.includes(name) && (isImported || stack === home))
-      .flatMap(({ tasks = [] }) => tasks)
-      .flatMap(({ name, volumes }) =>
-        volumes === undefined
-          ? []
-          : [{ name, stack, volumes: volumes.filter(({ path }) => path !== IMAGE_VOLUMES_PATH) }],
-      ),
+  const all = [...readProject(folder)].flatMap(([stack, template]) =>
+    clusterSummaries(template).map(([, summary]) => ({ ...summary, stack })),
   );
+  const clusters = all.flatMap(({ name, stack }) => (stack === home ? name : []));
+  return all
+    .filter(({ name, stack, isImported }) => clusters.includes(name) && (isImported || stack === home))
+    .flatMap(({ stack, tasks = [] }) =>
+      tasks.flatMap(({ name, volumes }) =>
+        volumes ? { name, stack, volumes: volumes.filter(({ path }) => path !== IMAGE_VOLUMES_PATH) } : [],
+      ),
+    );
 }
 
 /**
@@ -44,13 +43,12 @@ export function refuseShared(
   moved: readonly DeclaredTask[],
   users: readonly { readonly volumes?: readonly Mounted[] }[],
 ): void {
-  const mounts = [...moved, ...users].flatMap(({ volumes = [] }) => volumes.map(({ name }) => name));
+  const mountsBeside = (task?: DeclaredTask) =>
+    [...moved, ...users].filter((one) => one !== task).flatMap(({ volumes = [] }) => volumes);
+  const mounts = mountsBeside().map(({ name }) => name);
   for (const task of moved) {
     if (task.isRecorded) {
-      refuseUsed(
-        task,
-        [...moved, ...users].filter((one) => one !== task).flatMap(({ volumes = [] }) => volumes),
-      );
+      refuseUsed(task, mountsBeside(task));
       continue;
     }
     const shared = task.volumes.find(
@@ -75,7 +73,7 @@ function refuseUsed({ name, volumes }: DeclaredTask, others: readonly Mounted[])
 
 /** Addresses of the resources that exist once the agents offer their volumes. */
 export function offersIn(template: Template): string[] {
-  return resourcesOf(template, "null_resource")
-    .filter(({ args }) => /\/Volumes\/Host-[^/]+\/Offer"/.test(JSON.stringify(args["//"] ?? "")))
-    .map(({ address }) => address);
+  return [...constructPaths(template)].flatMap(([address, path]) =>
+    /\/Volumes\/Host-[^/]+\/Offer$/.test(path) ? address : [],
+  );
 }

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
-import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
+import { skipSynthOption, withEditsOption } from "../../command-line/deploy-options";
 import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
 import { dataRecords } from "../../deploy/kept-data";
 import type { EditOptions } from "../../deploy/machines/other-edits";
@@ -51,10 +51,8 @@ export const command: Command = new Command("move-data")
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
   const replicas = await askReplicas(await project.cluster());
   const tasks = await tasksToMove(project, replicas, { withEdits });
-  if (tasks.length === 0) {
-    print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
-    return;
-  }
+  if (tasks.length === 0)
+    return print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
   refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
   // This refuses a service with several replicas before another one is stopped.
   for (const task of tasks) sourceOf(replicas, task);

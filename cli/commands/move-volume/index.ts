@@ -1,11 +1,6 @@
-import { createRequire } from "node:module";
 import type { Command } from "commander";
 import { CLUSTER_HELP } from "../../command-line/help";
-import { stepCommand } from "../../command-line/step-options";
-import { afterSynth, requireTerminal } from "../../deploy/start";
-import type { MoveOptions } from "./move-volumes";
-
-const require = createRequire(__filename);
+import { applying, stepCommand } from "../../command-line/deploy-options";
 
 const HELP = `
 First give the volume another agent in the program: volumeHost of a
@@ -22,8 +17,4 @@ export const command: Command = stepCommand("move-volume")
   .description("Move each volume that the program has on another agent there, with its data and its tasks.")
   .option("--start-empty", "let folders whose old agent does not answer start empty")
   .addHelpText("after", HELP)
-  .action(async (options: MoveOptions) => {
-    requireTerminal(options);
-    const load = () => require("./move-volumes") as typeof import("./move-volumes");
-    await (await afterSynth(options, load)).moveVolumes(options);
-  });
+  .action(applying(() => (require("./move-volumes") as typeof import("./move-volumes")).moveVolumes));

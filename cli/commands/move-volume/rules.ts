@@ -38,14 +38,8 @@ export function movesOf(
     const to = declared.find(({ name }) => name === from.name);
     if (to === undefined) return [];
     const record = referenceOf(to.id);
-    if (
-      !isPending(
-        from,
-        to,
-        state.find(({ address }) => address === record),
-      )
-    )
-      return [];
+    const stored = state.find(({ address }) => address === record);
+    if (!isPending(from, to, stored)) return [];
     const { args } = resourcesOf(template, "terraform_data").find(({ address }) => address === record) ?? {};
     const machine = state.find(
       (one) => one.type === "aws_instance" && tagOf(one.values, "Name") === to.machine,

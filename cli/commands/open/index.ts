@@ -3,13 +3,14 @@ import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { portStates } from "../../../client/cluster/published-ports";
 import { askReplicas } from "../../../client/cluster/replicas";
-import { askRouters, routeStates } from "../../../client/cluster/routes";
-import { proxySites, urlsOf } from "../../../client/cluster/urls";
+import { askRouters, type RouterReport, routeStates } from "../../../client/cluster/routes";
+import { isAwsInstance, proxySites, urlsOf } from "../../../client/cluster/urls";
 import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
 import { IS_SHOP_ALIAS } from "../../sock-shop/alias";
 import { print, progress } from "../../../client/terminal/print";
-import { checkRoutes } from "./check-routes";
+import { checkUrls } from "../../deploy/url-check";
+import { allowedNetwork, CHECK_VARIABLE, ownAddress } from "../../deploy/url-check/network";
 import { openMonitoring } from "./monitoring-page";
 
 export const command: Command = new Command("open")
@@ -29,13 +30,9 @@ export const command: Command = new Command("open")
   .addHelpText("after", clusterHelp("it succeeded", "with --check, a URL does not work"))
   .action(async (options: { addresses?: boolean; check?: boolean; monitoring?: boolean; port: number }) => {
     if (options.monitoring) await openMonitoring(await cluster(), options.port);
-    else if (options.addresses && !options.check) printFronts(await cluster());
+    else if (options.addresses && !options.check) (await cluster()).fronts.forEach(print);
     else await openRoutes(await cluster(), options.check);
   });
-
-function printFronts({ fronts }: DeployedCluster): void {
-  for (const url of fronts) print(url);
-}
 
 /**
  * Prints the URLs of the routes that the routers serve, whichever stack declares them. Without routes, it prints those of the load balancers.
@@ -63,4 +60,38 @@ async function openRoutes(cluster: DeployedCluster, check = false): Promise<void
   for (const url of urls) print(url);
   if (note !== undefined) progress(note);
   if (check) await checkRoutes(cluster, reports);
+}
+
+/**
+ * Requests the routes that the routers serve, and sets the exit code to 1 if one does not work.
+ *
+ * @throws Error if this process may send no requests
+ */
+async function checkRoutes(cluster: DeployedCluster, reports: readonly RouterReport[]): Promise<void> {
+  const network = allowedNetwork();
+  if (network === undefined)
+    throw new Error(
+      `nothing was checked, because ${CHECK_VARIABLE} is off, or this simulation has no local URL`,
+    );
+  const lacking = reports.flatMap(({ uncertified = [] }) => uncertified);
+  const site = {
+    routes: [
+      ...routeStates(reports).map(({ route, certificate }) => ({
+        route,
+        hasCertificate: certificate !== "none",
+      })),
+      ...proxySites(portStates(reports)),
+    ],
+    fronts: cluster.fronts,
+    internalFronts: cluster.internalFronts,
+    needsInternal: true,
+    hasFront: cluster.hasFront,
+    agents: cluster.agents,
+    isOnAws: [...cluster.instanceIds.values()].some(isAwsInstance),
+    uncertified: new Map(lacking.map(({ host, reason }) => [host, reason])),
+    ownAddress: () => ownAddress(cluster),
+  };
+  const { warnings } = await checkUrls(site, network);
+  progress(warnings.join("\n") || "the check from this computer has found no problem");
+  if (warnings.length > 0) process.exitCode = 1;
 }

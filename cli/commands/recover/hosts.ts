@@ -3,51 +3,73 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askHostKinds, type HostAnswer } from "../../../client/cluster/machines/host-kinds";
-import { runScript } from "../../../client/cluster/ssh/run";
 import { recordsFolder } from "../../../client/cluster/ssh/records";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
+import { asRoot } from "../../../client/cluster/as-root";
 import type { Content, Losses, RecordedHost } from "./losses";
-
-const SCRIPT = path.join(__dirname, "bin/lost-volumes");
 
 /** Exists from the beginning of a recovery until its services run. */
 const MARK = "/var/lib/cdktf-mesos/recovering";
 
+/** The first of these paths that a volume's folder has decides its content. No task, upload or backup uses a blocked one. */
+const CONTENTS = [
+  ["/data/*", "data"],
+  ["/data", "empty"],
+  ["/filled", "blocked"],
+  ["", "empty"],
+] as const;
+
 /** The contents of all volumes by their names, and whether an earlier recovery has begun and not ended. */
-export function surveyVolumes(cluster: DeployedCluster): {
-  contents: Map<string, Content>;
-  hasBegun: boolean;
-} {
-  const lines = onHosts(cluster, "survey", ({ folder }) => [folder]);
-  const pairs = lines
-    .filter((line) => line.includes(" "))
-    .map((line) => line.split(" ") as [string, Content]);
-  return { contents: new Map(pairs), hasBegun: lines.includes("begun") };
+export async function surveyVolumes(
+  cluster: DeployedCluster,
+): Promise<{ contents: Map<string, Content>; hasBegun: boolean }> {
+  const list = (file: string) => `[ ! -e ${file} ] || echo ${file}`;
+  const found = await onHosts(cluster, [list(MARK)], ({ folder }) => [
+    ...[folder, `${folder}/filled`, `${folder}/data`].map(list),
+    `[ ! -d ${folder}/data ] || find ${folder}/data/ -mindepth 1 -printf '${folder}/data/*\\n' -quit`,
+  ]);
+  const contents = (cluster.volumes ?? []).map(({ name, folder }): [string, Content] => [
+    name,
+    CONTENTS.find(([sign]) => found.includes(folder + sign))?.[1] ?? "missing",
+  ]);
+  return { contents: new Map(contents), hasBegun: found.includes(MARK) };
 }
 
 /** Afterwards no deploy, from whichever computer, can start a task on a lost volume. */
-export function blockVolumes(cluster: DeployedCluster, { lost, adopted }: Losses): void {
-  onHosts(cluster, "prepare", (volume) => [
-    ...(lost.includes(volume) ? ["block", volume.folder] : []),
-    ...(adopted.includes(volume) ? ["adopt", volume.folder] : []),
-  ]);
-}
-
-export function endRecovery(cluster: DeployedCluster): void {
-  onHosts(cluster, "end", () => []);
-}
-
-/** Runs the script on the first master and on each host with volumes, and returns all lines. */
-function onHosts(
-  cluster: DeployedCluster,
-  verb: string,
-  wordsOf: (volume: DeployedVolume) => string[],
-): string[] {
-  const { masters, volumes = [] } = cluster;
-  return [...new Set([...masters.slice(0, 1), ...volumes.map(({ host }) => host)])].flatMap((host) => {
-    const words = volumes.filter((volume) => volume.host === host).flatMap(wordsOf);
-    return runScript(cluster, host, { file: SCRIPT, args: [verb, MARK, ...words] }).split("\n");
+export async function blockVolumes(cluster: DeployedCluster, { lost, adopted }: Losses): Promise<void> {
+  const begin = ["umask 022", `mkdir -p ${path.dirname(MARK)}`, `: >${MARK}`, "umask 077"];
+  await onHosts(cluster, begin, (volume) => {
+    const { folder } = volume;
+    // rmdir fails if there is data
+    const block = [
+      `mkdir -p ${folder}`,
+      `: >>${folder}/filled`,
+      `[ ! -e ${folder}/data ] || rmdir ${folder}/data`,
+    ];
+    // With this file, the script `volumes` takes a folder over as it is.
+    const adopt = `: >${folder}/arrived`;
+    const commands = [lost.includes(volume) ? block : [], adopted.includes(volume) ? adopt : []].flat();
+    return commands.length === 0 ? [] : [...commands, `sync --file-system ${folder}`];
   });
+}
+
+export async function endRecovery(cluster: DeployedCluster): Promise<void> {
+  await onHosts(cluster, [`rm -f ${MARK}`], () => []);
+}
+
+/** Runs commands on the first master and on each host with volumes, and returns all lines. */
+async function onHosts(
+  cluster: DeployedCluster,
+  first: readonly string[],
+  forVolume: (volume: DeployedVolume) => string[],
+): Promise<string[]> {
+  const { masters, volumes = [] } = cluster;
+  const lines: string[] = [];
+  for (const host of new Set([...masters.slice(0, 1), ...volumes.map(({ host }) => host)])) {
+    const own = volumes.filter((volume) => volume.host === host);
+    lines.push(...(await asRoot(cluster, host, [...first, ...own.flatMap(forVolume)])));
+  }
+  return lines;
 }
 
 /** Asks a host at its old address. If its successor has taken over its record of host keys, any key will do: nothing secret is sent. */

@@ -1,12 +1,6 @@
-import { createRequire } from "node:module";
-import { type Command, InvalidArgumentError } from "commander";
-import { collect } from "../../command-line/parsers";
-import { stepCommand } from "../../command-line/step-options";
-import { afterSynth, requireTerminal } from "../../deploy/start";
-import { fingerprint } from "../accept-host-key";
-import type { RecoverOptions } from "./options";
-
-const require = createRequire(__filename);
+import type { Command } from "commander";
+import { collect, fingerprint, parser, repeated } from "../../command-line/parsers";
+import { applying, stepCommand } from "../../command-line/deploy-options";
 
 const HELP = `
 Run it in the project's folder after a host of your own is lost. If the new
@@ -27,6 +21,10 @@ Exit codes:
   2    it failed or was refused, or you did not confirm
   130  stopped by Ctrl-C`;
 
+const backup = parser("a volume and the id of a backup, like blog-data=4f2a9c1e", (text) =>
+  /^[^=]+=[0-9a-f]+$/.test(text) ? (text.split("=") as [string, string]) : undefined,
+);
+
 export const command: Command = stepCommand("recover")
   .description("Set up new or reinstalled hosts, restore their volumes, and then deploy the services.")
   .option(
@@ -36,7 +34,7 @@ export const command: Command = stepCommand("recover")
   .option(
     "--backup <volume=id>",
     "restore this backup instead of the newest; may be given several times",
-    backup,
+    (text, others?: ReadonlyMap<string, string>) => new Map(others).set(...backup(text)),
   )
   .option(
     "--start-empty <volume>",
@@ -46,7 +44,7 @@ export const command: Command = stepCommand("recover")
   .option(
     "--fingerprint <SHA256:…>",
     "accept this new host key without a question; may be given several times",
-    (text: string, others: string[] = []) => [...others, fingerprint(text)],
+    repeated(fingerprint),
   )
   .option(
     "--abandon <address>",
@@ -56,15 +54,4 @@ export const command: Command = stepCommand("recover")
   .option("--allow-unset", "go on although variables of Compose services have no value")
   .option("--skip-url-check", "do not request the URLs afterwards")
   .addHelpText("after", HELP)
-  .action(async (_: unknown, self: Command) => {
-    const options = self.optsWithGlobals<RecoverOptions>();
-    requireTerminal(options);
-    const load = () => require("./recover") as typeof import("./recover");
-    await (await afterSynth(options, load)).recover(options);
-  });
-
-function backup(text: string, others?: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
-  const [, volume, id = ""] = /^([^=]+)=([0-9a-f]+)$/.exec(text) ?? [];
-  if (volume !== undefined) return new Map(others).set(volume, id);
-  throw new InvalidArgumentError("It must be a volume and the id of a backup, like blog-data=4f2a9c1e.");
-}
+  .action(applying(() => (require("./recover") as typeof import("./recover")).recover));

@@ -1,4 +1,5 @@
 /** The steps of a recovery. Each run finds out again what is lost, so it continues an interrupted one. */
+import type { Command } from "commander";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
 import { nodeNames } from "../../../client/cluster/nodes";
@@ -15,17 +16,16 @@ import { printable } from "../../../client/terminal/printable";
 import { existingResources, type Plan, type StateResource } from "../../../client/terraform/plan";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { acceptChangedKeys } from "../accept-host-key/accept-host-key";
-import { chooseHostCluster, declaredCluster, readTemplates } from "./declared";
+import { chooseHostCluster, declaredCluster, readTemplates, refuseUnsetVariables } from "./declared";
 import { askOldHost, blockVolumes, endRecovery, surveyVolumes } from "./hosts";
 import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
 import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
-import { exceedsRecovery, lostResources, setUpTargets, withBlocks } from "./resources";
-import { forgetLostSecret } from "./secret";
+import { exceedsRecovery, forgetLostSecret, lostResources, setUpTargets, withBlocks } from "./resources";
 import { describeSource, restoreVolumes, type Source, sourceOf, startRestored, withBackup } from "./sources";
-import { refuseUnsetVariables } from "./variables";
 
 /** @throws Error if the recovery is refused, or a step fails */
-export async function recover(given: RecoverOptions): Promise<void> {
+export async function recover(_: unknown, command: Command): Promise<void> {
+  const given = command.optsWithGlobals<RecoverOptions>();
   const project = process.cwd();
   const options = { ...given, flags: repeatedFlags(given) };
   const chosen = chooseHostCluster(readTemplates(project), options);
@@ -59,7 +59,7 @@ class Recovery {
     requireUsable(answers);
     for (const runner of runners)
       this.states.set(runner, existingResources({ prior_state: await runner.state<Plan["prior_state"]>() }));
-    const { contents, hasBegun } = surveyVolumes(cluster);
+    const { contents, hasBegun } = await surveyVolumes(cluster);
     const own = this.stateOf(runners[0]).filter((one) => one.cluster === cluster.name);
     const losses = lossesOf(cluster, own, answers, contents);
     const { blank, lost, adopted } = losses;
@@ -77,7 +77,7 @@ class Recovery {
         marks.set(runner, await oldFormatMarks(runner, cluster.name ?? "", living));
       const sources = await this.ask(losses, await checkOldRecovery(runners, cluster.name ?? ""));
       // first, because a deploy would create empty volumes once the state lacks them
-      blockVolumes(cluster, losses);
+      await blockVolumes(cluster, losses);
       await this.forget(losses, marks);
       if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
       if (lost.length > 0) await this.restore(sources, launchers);
@@ -91,7 +91,7 @@ class Recovery {
       );
     }
     await deployStacks(session, runners, { ...options, needsQuestion: exceedsRecovery });
-    endRecovery(cluster);
+    await endRecovery(cluster);
     print(`the cluster ${cluster.name} is recovered`);
   }
 

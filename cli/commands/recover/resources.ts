@@ -18,7 +18,10 @@ import {
 import { type Task, tasksOf } from "../../deploy/summary/tasks";
 import { referenceOf, stepsIn, type Template } from "../../../client/stacks/template";
 import type { StateResource } from "../../../client/terraform/plan";
-import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
+import { SECRET_ERROR } from "../../../lib/contracts/terraform-names";
+import { progress } from "../../../client/terminal/print";
+import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { Losses } from "./losses";
 
 /** A synthesized stack. */
@@ -146,4 +149,27 @@ function mountsOf({ spec }: Task, { folder }: DeployedVolume): VolumeSpec[] {
 
 function backsUp({ spec }: Task, { folder }: DeployedVolume): boolean {
   return spec.agentResource !== undefined && spec.command?.[1] === folder;
+}
+
+/**
+ * Lets a cluster get new passwords if its state has outlived its secret, as in a remote backend. Call it only if all hosts are blank.
+ * Terraform would refuse every plan, and no master could give the secret back or take part in `change-passwords`.
+ *
+ * @param state the cluster's resources
+ */
+export async function forgetLostSecret(
+  runner: StackRunner,
+  state: readonly Change[],
+  signal: AbortSignal,
+): Promise<void> {
+  const record = state.find(({ name }) => name.endsWith("/Join/KeyLayout"));
+  if (record === undefined) return;
+  try {
+    await runner.plan(false, signal, [record.address]);
+  } catch (error) {
+    if (!(error instanceof TerraformFailure && new RegExp(`^\\W*${SECRET_ERROR} `, "m").test(error.message)))
+      throw error;
+    progress("the cluster's secret is lost too, so Mesos gets new passwords");
+    await runner.read("state", "rm", record.address);
+  }
 }

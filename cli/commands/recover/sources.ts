@@ -142,7 +142,7 @@ export function restoreVolumes(
         rethrowWithFix(error, volume.name);
       });
     }
-    const { contents } = surveyVolumes(cluster);
+    const { contents } = await surveyVolumes(cluster);
     const used = volumes.find(({ name }) => contents.get(name) !== "blocked");
     if (used !== undefined)
       throw new Error(`another command has changed the volume ${used.name} meanwhile; recover again`);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
+import { readProject } from "../../../client/stacks/stack-files";
 import { resourcesOf } from "../../../client/stacks/template";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 
@@ -17,9 +17,7 @@ export async function awaitBalancer(
   wait: (milliseconds: number) => Promise<unknown> = sleep,
 ): Promise<void> {
   if (process.env[SIMULATED_VARIABLE]) return;
-  const balancers = stackNames(project).flatMap((name) =>
-    resourcesOf(readStack(stackFolder(project, name)), "aws_lb"),
-  );
+  const balancers = [...readProject(project).values()].flatMap((template) => resourcesOf(template, "aws_lb"));
   if (!balancers.some(({ args }) => args.load_balancer_type === "network")) return;
   say(`waiting ${BALANCER_SEC} s, until the network load balancer uses it`);
   await wait(BALANCER_SEC * 1000);

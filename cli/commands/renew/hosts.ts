@@ -54,11 +54,8 @@ function difference(
 ): Pick<OutdatedHost, "reason" | "canChange"> | undefined {
   const fixed = FIXED.find((key) => live[key] !== declared[key]);
   if (fixed !== undefined) {
-    const change = `${fixed} ${live[fixed]}, now ${declared[fixed]}`;
-    return {
-      reason: `${change}, which cannot change in place; give it another instanceId`,
-      canChange: false,
-    };
+    const reason = `${fixed} ${live[fixed]}, now ${declared[fixed]}, which cannot change in place; give it another instanceId`;
+    return { reason, canChange: false };
   }
   if (live.UNFINISHED !== undefined) return { reason: "its last renewal has not ended", canChange: true };
   if (live.NODE_GENERATION === declared.NODE_GENERATION) return undefined;

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { setTimeout as sleep } from "node:timers/promises";
 import { owningMachines, synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
-import { skipSynthOption, withEditsOption } from "../../command-line/synth-option";
+import { skipSynthOption, withEditsOption } from "../../command-line/deploy-options";
 import { passSavedRecords } from "../../deploy/machines/hand-over";
 import { MachineStack } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
@@ -10,7 +10,7 @@ import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../../client/cluster/machines/outdated";
 import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-machines";
 import { refreshAdvice } from "../../../client/cluster/machines/scaling-groups";
-import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../../client/cluster/replicas";
+import { askReplicas, isHealthy, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import { finishCarrying } from "../../../client/cluster/volumes/carry-folders";
@@ -19,11 +19,13 @@ import { parser } from "../../command-line/parsers";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { plural } from "../../../lib/contracts/plural";
-import { print } from "../../../client/terminal/print";
+import { print, progress } from "../../../client/terminal/print";
+import { ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
+import { alertmanagerOf } from "../../../client/cluster/monitoring/alertmanager";
+import { ALL, silence } from "../../../client/cluster/monitoring/silences";
 import { awaitBalancer } from "./await-balancer";
-import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
-import { outageOf, reboot, waitingMachines, type WaitingMachine } from "./reboots";
-import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
+import { outdatedHosts, renewHost } from "./hosts";
+import { outageOf, reboot, waitingMachines } from "./reboots";
 import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
 /** Options of the `renew` command. */
@@ -41,6 +43,12 @@ interface RenewOptions extends EditOptions {
 /** How long the services may take to be healthy again after each machine, in seconds. */
 const HEALTHY_SEC = 900;
 const POLL_MS = 3_000;
+
+/** How long the renewal of one machine is silenced, in seconds. If `renew` is interrupted, messages come again after that. */
+const MACHINE_SEC = 1_800;
+
+/** How long alerts take to end after the last machine, in seconds. */
+const AFTERMATH_SEC = 240;
 
 export const command: Command = new Command("renew")
   .description(
@@ -93,11 +101,32 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
     print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
   const replicas = await untilHealthy(project);
-  await replaceAll(project, stack, todo, options);
-  await changeAll(project, hosts, options);
+  const replace = async (next: readonly OutdatedMachine[], outlook: string) => {
+    print(`replacing ${next.map(({ name }) => name).join(" and ")}; ${outlook}`);
+    await replaceMachines(project, stack, next);
+    if (!next.every(isMaster) || mastersRunTasks(await project.cluster()))
+      await awaitBalancer(project.folder, print);
+    await untilHealthy(project);
+  };
+  await inTurn(todo, options.between, replace, nextMachines);
+  await inTurn(hosts, options.between, async ([host], outlook) => {
+    print(`changing ${host.name} in place; ${outlook}`);
+    await renewHost(StackRunner.open(project.folder, project.stack), host);
+    await untilHealthy(project);
+  });
   // ask again, because replaced machines need no reboot
-  await rebootAll(project, await waitingMachines(await project.cluster()), options);
-  if (sendsAlerts(replicas)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
+  await inTurn(
+    await waitingMachines(await project.cluster()),
+    options.between,
+    async ([machine], outlook) => {
+      print(`rebooting ${machine.name}; ${outlook}`);
+      const cluster = await project.cluster();
+      await reboot(cluster, machine);
+      if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, print);
+      await untilHealthy(project);
+    },
+  );
+  silenceRenewal(await project.cluster(), replicas, AFTERMATH_SEC);
   print("done; all services are healthy");
   if (stack.hasFormerSubnets)
     print("the stack has subnets that are empty now; to remove them, run npx cdktf-mesos deploy");
@@ -117,61 +146,25 @@ function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): Ou
   return outdated.filter((machine) => !isKept(machine));
 }
 
-async function replaceAll(
-  project: DeployedProject,
-  stack: MachineStack,
-  outdated: readonly OutdatedMachine[],
-  { between }: RenewOptions,
+/** Does some work on one batch of machines after another. @throws Error if the time window has closed */
+async function inTurn<Machine extends { readonly name: string }>(
+  machines: readonly Machine[],
+  between: TimeWindow | undefined,
+  work: (next: readonly [Machine, ...Machine[]], outlook: string) => Promise<unknown>,
+  nextOf = (left: readonly Machine[]): readonly Machine[] => left.slice(0, 1),
 ): Promise<void> {
-  for (let left = outdated; left.length > 0;) {
-    requireTime(between, left);
-    const next = nextMachines(left);
+  for (let left = machines; left.length > 0;) {
+    if (between !== undefined && !isWithin(between, new Date()))
+      throw new Error(
+        `it is not between ${between.text}, so ${left.map(({ name }) => name).join(", ")} must wait; run renew again then`,
+      );
+    const next = nextOf(left) as [Machine];
     left = left.filter((machine) => !next.includes(machine));
-    print(`replacing ${next.map(({ name }) => name).join(" and ")}; ${leftAfter(left.length)}`);
-    await replaceMachines(project, stack, next);
-    if (!next.every(isMaster) || mastersRunTasks(await project.cluster()))
-      await awaitBalancer(project.folder, print);
-    await untilHealthy(project);
+    await work(
+      next,
+      left.length === 0 ? "it is the last one" : `then ${plural(left.length, "is", "are")} left`,
+    );
   }
-}
-
-async function changeAll(
-  project: DeployedProject,
-  hosts: readonly OutdatedHost[],
-  { between }: RenewOptions,
-): Promise<void> {
-  for (const [index, host] of hosts.entries()) {
-    requireTime(between, hosts.slice(index));
-    print(`changing ${host.name} in place; ${leftAfter(hosts.length - index - 1)}`);
-    await renewHost(StackRunner.open(project.folder, project.stack), host);
-    await untilHealthy(project);
-  }
-}
-
-async function rebootAll(
-  project: DeployedProject,
-  waiting: readonly WaitingMachine[],
-  { between }: RenewOptions,
-): Promise<void> {
-  for (const [index, machine] of waiting.entries()) {
-    requireTime(between, waiting.slice(index));
-    print(`rebooting ${machine.name}; ${leftAfter(waiting.length - index - 1)}`);
-    const cluster = await project.cluster();
-    await reboot(cluster, machine);
-    if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, print);
-    await untilHealthy(project);
-  }
-}
-
-function leftAfter(machines: number): string {
-  return machines === 0 ? "it is the last one" : `then ${plural(machines, "is", "are")} left`;
-}
-
-/** @throws Error if the window is closed */
-function requireTime(window: TimeWindow | undefined, left: readonly { readonly name: string }[]): void {
-  if (window === undefined || isWithin(window, new Date())) return;
-  const names = left.map(({ name }) => name).join(", ");
-  throw new Error(`it is not between ${window.text}, so ${names} must wait; run renew again then`);
 }
 
 /**
@@ -184,9 +177,12 @@ async function untilHealthy({ cluster }: DeployedProject): Promise<readonly Repl
   await holdReboots(deployed, print);
   const deadline = Date.now() + HEALTHY_SEC * 1000;
   for (;;) {
-    const { replicas, unhealthy } = await checkReplicas(deployed);
+    // While masters change, it is normal that none answers.
+    let unhealthy: string[] | undefined;
+    const replicas = await askReplicas(deployed).catch(({ message }: Error) => ((unhealthy = [message]), []));
+    unhealthy ??= replicas.filter((replica) => !isHealthy(replica)).map(replicaName);
     if (unhealthy.length === 0) {
-      if (sendsAlerts(replicas)) silenceRenewal(deployed, MACHINE_SEC);
+      silenceRenewal(deployed, replicas, MACHINE_SEC);
       return replicas;
     }
     if (Date.now() > deadline) {
@@ -199,14 +195,12 @@ async function untilHealthy({ cluster }: DeployedProject): Promise<readonly Repl
   }
 }
 
-/** All replicas, and the names of those that are not healthy, or the error if no master answers. That is normal while masters change. */
-async function checkReplicas(
-  cluster: DeployedCluster,
-): Promise<{ replicas: ReplicaStatus[]; unhealthy: string[] }> {
+/** Silences all alerts from now on: machines and services that `renew` stops are no incident. A failure does not stop the renewal. */
+function silenceRenewal(cluster: DeployedCluster, replicas: readonly ReplicaStatus[], seconds: number): void {
+  if (!replicas.some(({ service }) => service === ALERTS_TASK)) return;
   try {
-    const replicas = await askReplicas(cluster);
-    return { replicas, unhealthy: replicas.filter((replica) => !isHealthy(replica)).map(replicaName) };
+    print(silence(alertmanagerOf(cluster), { what: ALL, seconds, by: "renew" }));
   } catch (error) {
-    return { replicas: [], unhealthy: [(error as Error).message] };
+    progress(`alerts are not silenced: ${(error as Error).message}`);
   }
 }

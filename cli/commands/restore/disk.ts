@@ -9,7 +9,7 @@ import { refuseSnapshotBeforeMigration } from "../../migration/old-commands";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { progress } from "../../../client/terminal/print";
 import { StackRunner } from "../../../client/terraform/stack-runner";
-import type { RestoreOptions, Target } from "./target";
+import type { RestoreOptions, Target } from "./files";
 
 /** Runs Terraform to replace the disk of a volume by one with the data of a snapshot. */
 export async function restoreDisk(

@@ -32,7 +32,34 @@ import { confirm } from "../../deploy/apply";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { reportWhenHealthy, type RestoreOptions, type Target } from "./target";
+import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
+import type { SynthOptions } from "../../../client/stacks/current-stacks";
+
+/** A volume to restore, and the services that use it. */
+export interface Target {
+  readonly cluster: DeployedCluster;
+  readonly volume: DeployedVolume;
+  readonly services: readonly string[];
+}
+
+/** Options of the `restore` command. */
+export interface RestoreOptions extends SynthOptions {
+  /** Repository of restic. */
+  readonly from?: string;
+  /** Replace a disk of which AWS makes no snapshot. */
+  readonly accept?: boolean;
+  readonly list?: boolean;
+  readonly undo?: boolean;
+  readonly autoApprove?: boolean;
+}
+
+/** Waits until the services are healthy, and then prints a line of success. Otherwise it sets the exit code to 1, and returns false. */
+export async function reportWhenHealthy({ cluster, services }: Target, success: string): Promise<boolean> {
+  for (const service of services) if (!(await becomesHealthy(cluster, service))) return false;
+  print(success);
+  for (const service of services) await printDependents(cluster, service);
+  return true;
+}
 
 /** Prints the backups of volumes. If a repository fails, it goes on with the other volumes. */
 export async function printBackups(

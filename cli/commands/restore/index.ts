@@ -5,14 +5,13 @@ import type { DeployedCluster, DeployedProject } from "../../../client/cluster/d
 import { type DeployedVolume, volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { usersOf } from "../../../client/cluster/volumes/volume-users";
 import { clusterHelp } from "../../command-line/help";
-import { skipSynthOption } from "../../command-line/synth-option";
+import { skipSynthOption } from "../../command-line/deploy-options";
 import { synthesizeOnce, type SynthOptions } from "../../../client/stacks/current-stacks";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { progress } from "../../../client/terminal/print";
 import { NotDeployed } from "../../../client/cluster/not-deployed";
 import { restoreDisk } from "./disk";
-import { printBackups, restoreFiles, undoRestore } from "./files";
-import { reportWhenHealthy, type RestoreOptions } from "./target";
+import { printBackups, reportWhenHealthy, restoreFiles, type RestoreOptions, undoRestore } from "./files";
 
 const HELP = `
 If you name no repository, it uses that of the volume's VolumeBackup, and asks
@@ -58,11 +57,8 @@ async function run(name: string | undefined, id: string | undefined, options: Re
     command.error(`error: ${options.list ? "--list" : "--undo"} takes no backup`);
   if (options.list) {
     const cluster = await deployedProject().cluster();
-    return printBackups(
-      cluster,
-      name === undefined ? (cluster.volumes ?? []) : [volumeNamed(cluster, name)],
-      options,
-    );
+    const volumes = name === undefined ? (cluster.volumes ?? []) : [volumeNamed(cluster, name)];
+    return printBackups(cluster, volumes, options);
   }
   if (name === undefined)
     return command.error(

@@ -119,17 +119,8 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
   if (options.deps) await startDependencies(deployed, steps);
   else if (options.deps === undefined) mentionStopped(steps, replicas);
   if (isJob) return runJob(deployed, service);
-  const request = {
-    service,
-    command: words,
-    entrypoint,
-    user,
-    workdir,
-    cpus,
-    memory,
-    timeLimit,
-    writeVolumes,
-  };
+  const settings = { entrypoint, user, workdir, cpus, memory, timeLimit, writeVolumes };
+  const request = { ...settings, service, command: words };
   return runService(deployed, request, { variables, hasTerminal: wantsTerminal(options) });
 }
 
@@ -171,12 +162,6 @@ async function image(name: string, typed: string[]): Promise<number> {
   const { entrypoint = [], cpus = 0.2, memory = 256 } = options;
   if (options.writeVolumes) throw new Error("--write-volumes is for services; an image has no volumes");
   if (options.deps) throw new Error("--deps is for services and jobs; an image has no dependencies");
-  return runImage(await cluster(), {
-    ...options,
-    image: name,
-    command: [...entrypoint, ...words],
-    cpus,
-    memory,
-    variables: variablesOf(options),
-  });
+  const run = { ...options, image: name, command: [...entrypoint, ...words], cpus, memory };
+  return runImage(await cluster(), { ...run, variables: variablesOf(options) });
 }

@@ -74,14 +74,8 @@ function synthesizeAgain(declared: readonly Declared[]): boolean {
 /** The deploy is another process, so that it leaves the input and the output to the user's command. */
 function install({ stack, service }: Declared): void {
   progress(`${service} is in a profile that is not active, so it is installed first`);
-  const words = [
-    "deploy",
-    `${stack}/${service}`,
-    "--no-start",
-    "--for-run",
-    "--skip-synth",
-    "--auto-approve",
-  ];
+  const flags = ["--no-start", "--for-run", "--skip-synth", "--auto-approve"];
+  const words = ["deploy", `${stack}/${service}`, ...flags];
   // The deploy gets Ctrl-C too, and must have time to write its state.
   const ignore = (): void => undefined;
   process.on("SIGINT", ignore);

@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import type { CheckedService } from "../../../lib/contracts/requests/by-hand";
+import { type CheckedService, MOST_REPLICAS } from "../../../lib/contracts/requests/by-hand";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { declaredReplicas } from "../../../client/cluster/replicas";
@@ -8,8 +8,8 @@ import { clusterHelp } from "../../command-line/help";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { plural } from "../../../lib/contracts/plural";
 import { print, progress, warn } from "../../../client/terminal/print";
+import { type Named, serviceName } from "../../../client/cluster/service-names";
 import { checkScale } from "./check";
-import { parseRequest, withFullNames } from "./requests";
 
 const EXAMPLES = `
 Examples:
@@ -40,7 +40,7 @@ export const command: Command = new Command("scale")
       "a replica did not become healthy; the masters keep trying",
     ),
   )
-  .action((words: string[], options: Options) => scale(words, options));
+  .action(scale);
 
 async function scale(typed: readonly string[], { detach, dryRun }: Options): Promise<void> {
   const requests = typed.map(parseRequest);
@@ -66,4 +66,27 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
 function outlook({ scalesByLoad, declared }: CheckedService, replicas: number): string {
   if (scalesByLoad) return ", and goes on scaling by load";
   return replicas === declared ? "" : `; the next deploy returns to ${declared}, unless you change the code`;
+}
+
+export type Request = readonly [service: string, replicas: number];
+
+/** @throws Error unless the word is like `web=3` */
+export function parseRequest(word: string): Request {
+  const [, name, number] = /^([^=]+)=(\d+)$/.exec(word) ?? [];
+  if (name === undefined || Number(number) > MOST_REPLICAS)
+    throw new Error(
+      `each argument must be like web=3, with 0 to ${MOST_REPLICAS} replicas, got ${JSON.stringify(word)}`,
+    );
+  return [name, Number(number)];
+}
+
+/** @throws Error if a service is unknown, or is named twice */
+export function withFullNames(requests: readonly Request[], known: readonly Named[]): Map<string, number> {
+  const numbers = new Map<string, number>();
+  for (const [typed, replicas] of requests) {
+    const name = serviceName(typed, known);
+    if (numbers.has(name)) throw new Error(`each service must be named once, got ${name} twice`);
+    numbers.set(name, replicas);
+  }
+  return numbers;
 }

@@ -30,8 +30,7 @@ import { refuseWhileHalted } from "../../migration/old-commands-status";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { printReport, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
-import { protectionRemarks } from "./protection";
-import { statusLines } from "./status-table";
+import { protectionRemarks, statusLines } from "./status-table";
 import { askUsage, usageLines } from "./usage";
 import { FAULT_WORDS, SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
 

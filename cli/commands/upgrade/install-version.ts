@@ -1,17 +1,15 @@
 import * as fs from "node:fs";
-import { runStep } from "../../new-project/run-step";
-import { inSteps } from "../../new-project/steps";
+import { inSteps, runStep } from "../../new-project/run-step";
 import { lockFolder } from "../../../client/stacks/folder-lock";
 import { outputFolder, stackNames } from "../../../client/stacks/stack-files";
 import { synthesize } from "../../../client/stacks/synthesize";
 import { progress } from "../../../client/terminal/print";
 import { isOlder } from "./changelog";
-import { type Installation, manifestIn, PACKAGE, packageFolder, programOf } from "./installation";
+import { type Installation, manifestIn, PACKAGE, packageFolder, programOf, type Work } from "./installation";
 import { mergeClone } from "./merge-clone";
 import { replacePackage } from "./replace-package";
 import { type Source, withoutLogins } from "./source";
 import { Undo } from "./undo";
-import type { Work } from "./work";
 
 /**
  * Installs another version, and runs the project's program with it.

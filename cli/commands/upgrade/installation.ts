@@ -3,6 +3,7 @@ import * as path from "node:path";
 import { readJson, type Versions } from "../../new-project/json-file";
 import { runStep } from "../../new-project/run-step";
 import { readCdktfJson } from "../../../client/stacks/cdktf-json";
+import type { Undo } from "./undo";
 
 export const PACKAGE = "cdktf-mesos";
 
@@ -79,4 +80,21 @@ function declaredIn(folder: string): Versions {
 
 function upwards(folder: string): string[] {
   return path.dirname(folder) === folder ? [folder] : [folder, ...upwards(path.dirname(folder))];
+}
+
+/** An upgrade that is under way. */
+export interface Work extends Installation {
+  readonly undo: Undo;
+  /** Announces a step. */
+  readonly step: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Runs `npm install` in the project, also for its development dependencies. */
+export async function npmInstall({ home, signal }: Work, ...args: string[]): Promise<void> {
+  await runStep(
+    home,
+    ["npm", "install", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error", ...args],
+    signal,
+  );
 }

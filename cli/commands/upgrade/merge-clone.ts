@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { runStep } from "../../new-project/run-step";
 import { forGit, type Source } from "./source";
-import { npmInstall, type Work } from "./work";
+import { npmInstall, type Work } from "./installation";
 
 /**
  * Merges a newer version into a clone, and installs its packages. Each git command here refuses to overwrite uncommitted edits.

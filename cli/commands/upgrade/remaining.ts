@@ -1,16 +1,15 @@
 import { runStep } from "../../new-project/run-step";
 import { clusterSummaries } from "../../../client/stacks/cluster-summary";
-import { readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
+import { readProject } from "../../../client/stacks/stack-files";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Installation, programOf } from "./installation";
 
 /** Describes the optional steps that are left after the deploy: machines to renew. */
 export async function remainingLines(installation: Installation, signal: AbortSignal): Promise<string[]> {
   const { project } = installation;
-  const clusters = stackNames(project).flatMap((stack) =>
-    clusterSummaries(readStack(stackFolder(project, stack))).map(([, summary]) => ({ ...summary, stack })),
+  const own = [...readProject(project)].flatMap(([stack, template]) =>
+    clusterSummaries(template).flatMap(([, { name, isImported }]) => (isImported ? [] : { name, stack })),
   );
-  const own = clusters.filter(({ isImported }) => !isImported);
   const lines: string[] = [];
   for (const { name, stack } of own) {
     const args = ["renew", ...(own.length > 1 ? ["--stack", stack, "--cluster", name] : [])];

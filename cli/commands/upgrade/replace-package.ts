@@ -3,9 +3,8 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { VENDOR } from "../../new-project/packages";
 import { runStep } from "../../new-project/run-step";
-import { manifestIn, PACKAGE, packageFolder, SECTIONS } from "./installation";
+import { manifestIn, npmInstall, PACKAGE, packageFolder, SECTIONS, type Work } from "./installation";
 import type { Source } from "./source";
-import { npmInstall, type Work } from "./work";
 
 /** A separate package with the commands, which a project may still depend on. It would hide the new commands. */
 const TOOLS = "cdktf-mesos-tools";

@@ -15,7 +15,8 @@ export class Undo {
 
   /** Call this before a file is written or removed. It creates the file's folder. */
   public keepFile(file: string): void {
-    this.createFolder(path.dirname(file));
+    const folder = path.dirname(file);
+    if (fs.mkdirSync(folder, { recursive: true }) !== undefined) this.add(() => fs.rmdirSync(folder));
     const content = fs.existsSync(file) ? fs.readFileSync(file) : undefined;
     this.add(() => (content === undefined ? remove(file) : fs.writeFileSync(file, content)));
   }
@@ -55,10 +56,6 @@ export class Undo {
   /** Removes the copies. */
   public discard(): void {
     this.copies.forEach(remove);
-  }
-
-  private createFolder(folder: string): void {
-    if (fs.mkdirSync(folder, { recursive: true }) !== undefined) this.add(() => fs.rmdirSync(folder));
   }
 }
 

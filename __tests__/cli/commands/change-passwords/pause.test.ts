@@ -1,14 +1,13 @@
-import { Readable } from "node:stream";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { onHost } from "../../../../client/cluster/ssh/run";
-import { outputOf } from "../../../../client/cluster/ssh/stream";
 import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/pause";
 import { answerRequests } from "../../../support/fake-launcher";
+import { asRoot } from "../../../../client/cluster/as-root";
 
+jest.mock("../../../../client/cluster/as-root");
 jest.mock("../../../../client/cluster/launcher/sessions");
 jest.mock("../../../../client/cluster/ssh/run");
-jest.mock("../../../../client/cluster/ssh/stream");
 
 const ALL = ["web", "backup"];
 const WORKLOADS: Workloads = { services: ["web"], jobs: ["backup"] };
@@ -16,7 +15,7 @@ const WORKLOADS: Workloads = { services: ["web"], jobs: ["backup"] };
 /** @param masters the names that each has: the job `backup` and services. One without a list has no launcher */
 function ask(
   masters: Record<string, string[] | undefined>,
-  { noted = "", mesosAnswers = true, stopped = false } = {},
+  { noted = [] as string[], mesosAnswers = true, stopped = false } = {},
 ): Promise<Workloads> {
   answerRequests((request, { mustAnswer }, host) => {
     const names = masters[host];
@@ -30,9 +29,7 @@ function ask(
       .map((service) => ({ service, unit, state: "", mesos: [] }));
   });
   jest.mocked(onHost).mockResolvedValue({ host: "", status: 127, stdout: "", stderr: "" });
-  jest.mocked(outputOf).mockImplementation(async function* () {
-    yield* Readable.from([Buffer.from(noted)]);
-  });
+  jest.mocked(asRoot).mockResolvedValue(noted);
   return askWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
 }
 
@@ -50,7 +47,7 @@ describe("the services and jobs that change-passwords stops", () => {
   it("are not refused after an interruption, or if Mesos does not answer", async () => {
     const masters = { m1: ALL, m2: [], m3: [] };
 
-    expect(await ask(masters, { noted: "web\nbackup\n" })).toEqual(WORKLOADS);
+    expect(await ask(masters, { noted: ALL })).toEqual(WORKLOADS);
     expect(await ask(masters, { mesosAnswers: false })).toEqual(WORKLOADS);
   });
 

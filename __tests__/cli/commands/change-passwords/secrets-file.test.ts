@@ -2,11 +2,8 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  requireUntracked,
-  saveNewSecret,
-  SECRETS_FILE,
-} from "../../../../cli/commands/change-passwords/secrets-file";
+import { requireUntracked, saveNewSecret } from "../../../../cli/commands/change-passwords/secrets-file";
+import { SECRETS_FILE } from "../../../../cli/new-project/secrets";
 
 describe("the file with the secrets of clusters", () => {
   let folder: string;

@@ -1,4 +1,4 @@
-import { healthAddresses, healthLines, healthOf } from "../../../../cli/commands/health/service-health";
+import { healthAddresses, healthLines, healthOf } from "../../../../cli/commands/health/index";
 
 const url = (service: string) => `http://${service}.mesos-executeinstance.weave.local:80/health`;
 

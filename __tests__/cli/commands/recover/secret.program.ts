@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { type TerraformResource, TerraformStack } from "cdktf";
 import { resourcesOf } from "../../../../cli/deploy/summary/changes";
 import { HostCluster } from "../../../../lib";
-import { forgetLostSecret } from "../../../../cli/commands/recover/secret";
+import { forgetLostSecret } from "../../../../cli/commands/recover/resources";
 import { StackRunner } from "../../../../client/terraform/stack-runner";
 import { type TerraformProject, terraformProject } from "../../../support/terraform";
 

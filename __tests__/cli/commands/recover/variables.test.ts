@@ -1,4 +1,4 @@
-import { refuseUnsetVariables } from "../../../../cli/commands/recover/variables";
+import { refuseUnsetVariables } from "../../../../cli/commands/recover/declared";
 import { allResourcesOf, type Template } from "../../../../client/stacks/template";
 import { declare, web } from "../../../compose/application";
 

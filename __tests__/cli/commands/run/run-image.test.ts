@@ -3,7 +3,10 @@ import type { TaskInfo } from "../../../../lib/contracts/definition-format";
 import { OneRun } from "../../../../cli/commands/run/one-run";
 import { runImage } from "../../../../cli/commands/run/run-image";
 
-jest.mock("../../../../client/cluster/run-once");
+jest.mock("../../../../client/cluster/run-once", () => ({
+  ...jest.requireActual<object>("../../../../client/cluster/run-once"),
+  launchingMaster: jest.fn(),
+}));
 jest.mock("../../../../cli/commands/run/one-run");
 
 async function variablesOfRun(variables: Record<string, string>) {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Policy } from "../../../../machines/launcher/protection/policies";
-import { protectionRemarks } from "../../../../cli/commands/status/protection";
+import { protectionRemarks } from "../../../../cli/commands/status/status-table";
 import { RunningLauncher } from "../../../launcher/daemon/running-launcher";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../../../launcher/support/mesos-state";
 import { servesApi } from "../../../support/fake-launcher";

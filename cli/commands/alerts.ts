@@ -1,7 +1,66 @@
-import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { HEARTBEAT, sentAlerts, TEST } from "../../../client/cluster/monitoring/alertmanager";
-import type { AskService } from "../../../client/cluster/monitoring/ask-service";
+import { randomUUID } from "node:crypto";
+import { Command } from "commander";
+import { ALERTS_TASK } from "../../lib/contracts/monitoring-names";
+import { cluster } from "../../client/cluster/chosen-cluster";
+import { alertmanagerOf, HEARTBEAT, sentAlerts, TEST } from "../../client/cluster/monitoring/alertmanager";
+import type { AskService } from "../../client/cluster/monitoring/ask-service";
+import { silenceLine, silences } from "../../client/cluster/monitoring/silences";
+import { COMMAND } from "../../client/terminal/command-name";
+import { printReport, type Report } from "../../client/terminal/print";
+import { textTable } from "../../client/terminal/text-table";
+
+const HELP = `
+Exit codes:
+  0  no alert fires, or every channel has taken the test message
+  1  an alert fires, no Prometheus sends any, or a channel has failed
+  2  the command failed`;
+
+export const command: Command = new Command("alerts")
+  .description("List the alerts of the monitoring that fire now, and the silences.")
+  .option("--test", "send a test message to every channel instead")
+  .addHelpText("after", HELP)
+  .action(async ({ test }: { test?: boolean }) => {
+    const ask = alertmanagerOf(await cluster());
+    printReport(test === true ? await testReport(ask) : alertReport(ask));
+  });
+
+/** The alerts that fire, each with what to do, and the silences. */
+export function alertReport(ask: AskService): Report {
+  const all = sentAlerts(ask);
+  const alerts = all.filter(
+    ({ labels, status }) =>
+      ![HEARTBEAT, TEST].includes(labels.alertname ?? "") && status.inhibitedBy.length === 0,
+  );
+  const lines = alerts.flatMap(({ labels, annotations: { summary, since, next }, status }) => [
+    `${summary}${status.silencedBy.length > 0 ? " (silenced)" : ""}`,
+    `  ${labels.alertname} of ${labels.who}, since ${since}`,
+    `  next: ${next}`,
+  ]);
+  // Without the heartbeat, an empty list would mean nothing.
+  const isHeard = all.some(({ labels }) => labels.alertname !== TEST);
+  const none = isHeard ? "no alert fires" : `no Prometheus has reported yet; see: npx ${COMMAND} status`;
+  return {
+    lines: [...(lines.length > 0 ? lines : [none]), ...silences(ask).map(silenceLine)],
+    ok: isHeard && alerts.length === 0,
+  };
+}
+
+/** Sends the test message, and lists how each channel has taken it. */
+export async function testReport(ask: AskService): Promise<Report> {
+  const channels = channelsOf(ask);
+  if (channels.length === 0) {
+    const line =
+      "'alerts' has only a heartbeat, which takes no messages; add a channel, such as mail or webhook";
+    return { lines: [line], ok: false };
+  }
+  const results = [...(await sendTest(ask, channels))];
+  const ok = results.length > 0 && results.every(([, result]) => result === "sent");
+  const last = ok
+    ? "a second message follows in a few minutes, when the test is resolved"
+    : `to see why, run: npx ${COMMAND} logs ${ALERTS_TASK}`;
+  return { lines: [...textTable(["channel", "test message"], results), "", last], ok };
+}
 
 /** How long the channels may take, in seconds. The second replica of Alertmanager waits 15 for the first. */
 const WAIT_SEC = 45;
@@ -11,7 +70,7 @@ const POLL_MS = 2_000;
 const SILENT = ["heartbeat", "nobody"];
 
 /** Result of the test message on a channel. */
-export type Delivery = "sent" | "failed" | "no answer";
+type Delivery = "sent" | "failed" | "no answer";
 
 /** Requests to each channel so far, those that have failed, and whether other channels of its kind count too. */
 type Counts = ReadonlyMap<
@@ -23,7 +82,7 @@ type Counts = ReadonlyMap<
 const KINDS: Readonly<Record<string, string>> = { mail: "email", ntfy: "webhook" };
 
 /** The channels that take messages. The heartbeat does not. */
-export function channelsOf(ask: AskService): string[] {
+function channelsOf(ask: AskService): string[] {
   const receivers = JSON.parse(ask({ path: "/api/v2/receivers" })[0] as string) as { name: string }[];
   return receivers.map(({ name }) => name).filter((name) => !SILENT.includes(name));
 }
@@ -33,7 +92,7 @@ export function channelsOf(ask: AskService): string[] {
  *
  * @returns the result for each channel
  */
-export async function sendTest(ask: AskService, channels: readonly string[]): Promise<Map<string, Delivery>> {
+async function sendTest(ask: AskService, channels: readonly string[]): Promise<Map<string, Delivery>> {
   const heartbeat = sentAlerts(ask).find(({ labels }) => labels.alertname === HEARTBEAT);
   const before = counts(ask, channels);
   const [startsAt, endsAt] = [-300, 120].map((offset) => new Date(Date.now() + offset * 1000).toISOString());
