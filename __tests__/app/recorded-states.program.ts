@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { App } from "cdktf";
 
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
-import { SETTING_NAMES, SETTING_VARIABLES } from "../../lib/app/settings/schema";
+import { SETTING_NAMES, variableName } from "../../lib/app/settings/schema";
 import { recordedCluster, recordedIds } from "../fixtures/releases";
 import { warningsOf } from "../support/stacks";
 import { configurationOf } from "../support/template";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
 const SHOPS = recordedIds().filter((id) => id.endsWith("/shop"));
-const VARIABLES = ["aws_region", ...SETTING_NAMES.map((name) => SETTING_VARIABLES[name].name)];
+const VARIABLES = ["aws_region", ...SETTING_NAMES.map((name) => variableName(name))];
 
 describeTerraform("the checks of the settings", () => {
   let project: TerraformProject;

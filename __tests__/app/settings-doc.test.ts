@@ -9,6 +9,7 @@ import {
   SETTING_VARIABLES,
   settingEnvName,
   type SettingName,
+  variableName,
 } from "../../lib/app/settings/schema";
 import { ARTIFACTS } from "../../lib/machine/artifacts";
 import { appStacks } from "../support/app";
@@ -41,7 +42,7 @@ describe("docs/reference/settings.md", () => {
   });
 
   it("has the type and default of each Terraform variable", () => {
-    const ofSettings = SETTINGS.map((name) => SETTING_VARIABLES[name].name);
+    const ofSettings = SETTINGS.map((name) => variableName(name));
     const variables = configurationOf(appStacks().mesos).variable as Record<string, Block>;
     const others = Object.entries(variables).filter(([name]) => !ofSettings.includes(name));
 

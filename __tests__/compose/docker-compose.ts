@@ -5,8 +5,8 @@ import { posix } from "node:path";
 import { FILE } from "../../lib/compose/reading/file-keys";
 import { Findings } from "../../lib/compose/reading/findings";
 import { readProject } from "../../lib/compose/reading/project";
-import { keyOf, type Shape } from "../../lib/compose/reading/shapes";
-import { plain } from "../../lib/compose/reading/tree";
+import type { Shape } from "../../lib/compose/reading/shapes";
+import { own, plain } from "../../lib/compose/reading/tree";
 
 type Json = Record<string, unknown>;
 
@@ -128,7 +128,7 @@ function carriedOut(shape: Shape | undefined, value: unknown): unknown {
       : value.map((one) => carriedOut(shape?.each, one));
   if (typeof value !== "object") return String(value);
   const members = Object.entries(value).flatMap(([name, member]) => {
-    const key = keyOf(shape?.keys, name);
+    const key = own(shape?.keys, name);
     if (
       shape?.keys !== undefined &&
       (key === undefined || key.level !== undefined || member === "" || member === 0 || member === "0")

@@ -4,7 +4,7 @@ import { renameSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
-import type { MonitoringChart } from "../../lib/monitoring/monitoring-chart";
+import type { MonitoringChart } from "../../lib/monitoring/monitoring-props";
 import { prometheusTask } from "../../lib/monitoring/own-tasks";
 import type { ClusterModel } from "./cluster-model";
 import { StartedTask } from "./started-task";

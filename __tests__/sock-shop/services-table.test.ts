@@ -1,9 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import type { SockShopService } from "../../lib/sock-shop/sock-shop-service";
-import { imageName } from "../../lib/sock-shop/image-name";
+import { imageName, SOCK_SHOP_SERVICES, type SockShopService } from "../../lib/sock-shop/services";
 
 const FILE = join(__dirname, "../../docs/reference/sock-shop.md");
 

@@ -1,4 +1,4 @@
-import type { SockShopService } from "../../lib/sock-shop/sock-shop-service";
+import type { SockShopService } from "../../lib/sock-shop/services";
 
 type Linked = Pick<SockShopService, "name" | "links" | "dataPath">;
 

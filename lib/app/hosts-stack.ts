@@ -7,16 +7,15 @@ import { HOST_MTU } from "../mesos/cluster/hosts/host-plan";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
-import { agentResources } from "./agent-resources";
+import { agentResources, defaultSettings, type Settings } from "./settings/settings";
 import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
-import { hostsKey, keepClusterData } from "./live-cluster-rules/kept-data";
+import { hostsKey, keepData } from "./live-cluster-rules/kept-data";
 import { recordSettings } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { HostSettings } from "./settings/context-objects";
-import { protectionOf } from "./settings/protection";
-import { defaultSettings, type Settings } from "./settings/settings";
+import { protectionOf } from "./settings/choices";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
 import { prepareMonitoring } from "./shop-monitoring";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
@@ -68,7 +67,7 @@ export class HostsStack extends TerraformStack {
     this.#addOutputs(cluster, hosts);
     const live = readSettingsRecord(state.selectedFile(this));
     const record = recordSettings(this, settings, live);
-    keepClusterData(record, settings, [hostsKey(true)], live);
+    keepData(record, settings, [hostsKey(true)], live);
     checkPrivateKeyFirst(this, variables, record);
   }
 

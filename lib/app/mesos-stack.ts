@@ -3,7 +3,6 @@ import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { CostReport } from "../guard/cost-report";
 import { SecurityGuard } from "../guard/security-guard";
-import type { OutboundRule } from "../mesos/access/firewall/outbound-rule";
 import { LoadBalancer } from "../mesos/access/balancers/load-balancer";
 import type { MesosClusterProps } from "../mesos/cluster/aws/cluster-props";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
@@ -14,39 +13,27 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { ownProps } from "../private/unknown-properties";
 import { addShopVolumes } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
-import { agentResources } from "./agent-resources";
+import { agentResources, defaultSettings, type Settings } from "./settings/settings";
 import { addAwsProvider } from "./aws-provider";
-import { importNetwork } from "./existing-network";
 import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
-import { groupsKey, hostsKey, keepClusterData } from "./live-cluster-rules/kept-data";
+import { groupsKey, hostsKey, keepData } from "./live-cluster-rules/kept-data";
 import { recordWithNetwork, recordWithoutNetwork } from "./live-cluster-rules/kept-network";
-import { keepRegion, keepSshUser } from "./live-cluster-rules/kept-machines";
+import { keepRegion, keepSshUser } from "./live-cluster-rules/settings-check";
 import { refuseSecondCluster } from "./live-cluster-rules/second-cluster";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
-import { readTags } from "./settings/cluster-tags";
-import { readZones } from "./settings/cluster-zones";
+import { readTags, readZones } from "./settings/tags-and-zones";
 import { addGroups } from "./settings/group-settings";
-import type { GroupSettings } from "./settings/context-objects";
 import { bastionAccess } from "./settings/host-settings";
-import { machineImageOf } from "./settings/machine-system";
-import type { NetworkSettings } from "./settings/network-settings";
-import { protectionOf } from "./settings/protection";
-import { defaultSettings, type Settings } from "./settings/settings";
+import { machineImageOf, protectionOf } from "./settings/choices";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
 import { prepareMonitoring } from "./shop-monitoring";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
-
-/** Options of the stack `mesos` besides its settings. */
-export interface MesosStackOptions extends NetworkSettings {
-  readonly groups?: GroupSettings;
-  /** The most that the cluster may cost, in US dollars a month. */
-  readonly monthlyBudget?: number;
-  /** Further destinations to which tasks may connect. */
-  readonly outbound?: OutboundRule[];
-}
+import { ValidationError } from "../errors";
+import type { NetworkAttributes } from "../network/imported-network";
+import type { MesosStackOptions } from "./settings/read-context";
 
 /** The stack `mesos`: a network and a Mesos cluster in it. */
 export class MesosStack extends TerraformStack {
@@ -87,7 +74,7 @@ export class MesosStack extends TerraformStack {
       network === undefined
         ? recordWithoutNetwork(this, settings, live)
         : recordWithNetwork(this, settings, live, cluster, network);
-    keepClusterData(record, settings, [groupsKey(this, groups), hostsKey(false)], live);
+    keepData(record, settings, [groupsKey(this, groups), hostsKey(false)], live);
     keepRegion(record);
     keepSshUser(record, settings.machineSystem);
     refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables, record));
@@ -155,5 +142,19 @@ export class MesosStack extends TerraformStack {
       accessLogBucket: settings.accessLogBucket || undefined,
     });
     return [url];
+  }
+}
+
+/**
+ * Uses the existing VPC in a stack.
+ *
+ * @throws Error naming the place in cdktf.json, when a value is not valid
+ */
+function importNetwork(stack: TerraformStack, attributes: NetworkAttributes): INetwork {
+  try {
+    return Network.fromAttributes(stack, "Network", attributes);
+  } catch (error) {
+    if (!(error instanceof ValidationError)) throw error;
+    throw new Error(`context.network in cdktf.json: ${error.message}`);
   }
 }

@@ -6,12 +6,13 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";
 import { addHistoryVolume, DEFAULT_HISTORY_GIB } from "../monitoring/history";
-import { openMailPort } from "../monitoring/mail-port";
+import { openMailPort } from "../monitoring/alertmanager-config";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import type { TerraformData } from "../private/terraform-data";
 import { type AlertSettings, PAGE_PASSWORD } from "./settings/monitoring-settings";
 import { hasMonitoring, type Settings, volumeMachine } from "./settings/settings";
 import type { Variables } from "./variables/variables";
+import { addCheck } from "../private/kept-value";
 
 /** Gives the cluster in the stack `mesos` what the monitoring in the stack `sock-shop` needs. */
 export function prepareMonitoring(cluster: MesosCluster | HostCluster, settings: Settings): void {
@@ -52,22 +53,14 @@ function alertOptions({ mail, ...channels }: AlertSettings, variables: Variables
  *
  * @param record resource that Terraform checks first
  * @param output expression for the output of `mesos` about the cluster
- * @returns the record
  */
-export function requireMonitoring(record: TerraformData, settings: Settings, output: string): TerraformData {
-  if (!hasMonitoring(settings)) return record;
-  const volume = {
-    // The output may lack the key, as that of a destroyed cluster does.
-    condition: `\${try(${output}.monitoring, true)}`,
-    errorMessage:
-      "The monitoring needs a volume, which its cluster does not have yet. Deploy both stacks: npx cdktf deploy mesos sock-shop",
-  };
-  const password = {
-    condition: `\${var.${PAGE_PASSWORD} != ""}`,
-    errorMessage: `The published monitoring page needs a password. Run: export TF_VAR_${PAGE_PASSWORD}=…`,
-  };
-  const { precondition = [], ...lifecycle } = record.lifecycle ?? {};
-  const checks = settings.monitoringPage === undefined ? [volume] : [volume, password];
-  record.lifecycle = { ...lifecycle, precondition: [...precondition, ...checks] };
-  return record;
+export function requireMonitoring(record: TerraformData, settings: Settings, output: string): void {
+  if (!hasMonitoring(settings)) return;
+  const noVolume =
+    "The monitoring needs a volume, which its cluster does not have yet. Deploy both stacks: npx cdktf deploy mesos sock-shop";
+  // The output may lack the key, as that of a destroyed cluster does.
+  addCheck(record, "precondition", `try(${output}.monitoring, true)`, noVolume);
+  if (settings.monitoringPage === undefined) return;
+  const noPassword = `The published monitoring page needs a password. Run: export TF_VAR_${PAGE_PASSWORD}=…`;
+  addCheck(record, "precondition", `var.${PAGE_PASSWORD} != ""`, noPassword);
 }

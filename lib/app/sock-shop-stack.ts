@@ -11,22 +11,20 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { hasOwnLogin, type MesosHost } from "../mesos/ssh/mesos-host";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { keepValue } from "../private/kept-value";
-import type { TerraformData } from "../private/terraform-data";
 import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { ownProps } from "../private/unknown-properties";
 import { SockShop } from "../sock-shop/sock-shop";
-import { agentResources } from "./agent-resources";
+import { agentResources, type Settings, volumeMachine } from "./settings/settings";
 import { AwsProviderIfNeeded } from "./aws-provider";
 import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
-import { keepShopData } from "./live-cluster-rules/kept-data";
+import { historySizeKey, keepData } from "./live-cluster-rules/kept-data";
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { GroupSettings } from "./settings/context-objects";
 import { groupedAgents } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
-import { protectionOf } from "./settings/protection";
-import { type Settings, volumeMachine } from "./settings/settings";
+import { protectionOf } from "./settings/choices";
 import { monitoringOptions, requireMonitoring } from "./shop-monitoring";
 import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
@@ -69,13 +67,11 @@ export class SockShopStack extends TerraformStack {
     this.#addShop(cluster, settings, variables);
 
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
-    const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
-    keepShopData(record, settings, readSettingsRecord(state.selectedFile(this)));
-    checkPrivateKeyFirst(
-      this,
-      { privateKeyFile: variables.privateKeyFile },
-      requireMonitoring(record, settings, deployed),
-    );
+    const record = compareWithCluster(this, settings, deployed);
+    keepValue(record, "workspace", state.workspaceOf("mesos"), otherWorkspace);
+    keepData(record, settings, [historySizeKey(settings)], readSettingsRecord(state.selectedFile(this)));
+    requireMonitoring(record, settings, deployed);
+    checkPrivateKeyFirst(this, { privateKeyFile: variables.privateKeyFile }, record);
   }
 
   #addShop(cluster: IMesosCluster, settings: Settings, variables: Variables): void {
@@ -123,19 +119,10 @@ function sizeOfAll(scope: Construct, settings: Settings, groups: GroupSettings):
   return agentResources(settings) ?? (size === undefined ? undefined : taskResources(size));
 }
 
-/**
- * Keeps the services on their cluster when another Terraform workspace is selected for the stack `mesos`.
- *
- * @param workspace expression for the workspace with the state of `mesos`
- */
-function keepWorkspace(record: TerraformData, workspace: string): TerraformData {
-  keepValue(
-    record,
-    "workspace",
-    workspace,
-    (recorded) =>
-      `This shop runs on the cluster in the Terraform workspace ${recorded}, but would now move to the cluster in another one. ` +
-      `Select it for the stack mesos again: terraform -chdir=cdktf.out/stacks/mesos workspace select ${recorded}`,
+/** The refusal that keeps the services on their cluster when another Terraform workspace is selected for the stack `mesos`. */
+function otherWorkspace(recorded: string): string {
+  return (
+    `This shop runs on the cluster in the Terraform workspace ${recorded}, but would now move to the cluster in another one. ` +
+    `Select it for the stack mesos again: terraform -chdir=cdktf.out/stacks/mesos workspace select ${recorded}`
   );
-  return record;
 }

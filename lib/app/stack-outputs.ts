@@ -4,7 +4,6 @@ import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import type { RouterOptions } from "../mesos/node/router-options";
 import type { JumpHost } from "./settings/context-objects";
 import { hasMonitoring, type Settings } from "./settings/settings";
-import { bastionOutput, shellExports, sshLineThrough } from "./shell-outputs";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";
 
 /** Port of the shop on every agent, where the router listens. */
@@ -35,11 +34,54 @@ export function addClusterOutputs(
     monitoring: hasMonitoring(settings),
   };
   const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) => hosts.map(({ host }) => host));
-  const ssh = sshLineThrough(bastion, cluster, variables);
+  const ssh = sshLineThrough(bastion, cluster, variables.sshPort);
   const exports = shellExports(cluster, variables);
   addOutput(stack, CLUSTER_OUTPUT, "Data about the cluster that the stack sock-shop reads", facts);
   addOutput(stack, "master_addresses", "Addresses of the masters", masters);
   addOutput(stack, "agent_addresses", "Addresses of the agents", agents);
   addOutput(stack, "ssh", "Opens a shell on the first master", ssh);
   addOutput(stack, "exports", 'KEY, MASTER and SLAVE0… for a shell: eval "$(…)"', exports);
+}
+
+/** The machines of a cluster, and their user. */
+type Machines = Pick<HostCluster, "masters" | "agents" | "sshUser">;
+
+/** Path of the key, quoted as one word for a shell. `~/` becomes `$HOME/`, because shells do not expand `~` in quotes. */
+const QUOTED_KEY =
+  '${startswith(var.private_key_file, "~/") ? "\\"$HOME\\"" : ""}\'${replace(trimprefix(var.private_key_file, "~"), "\'", "\'\\\\\'\'")}\'';
+
+/** Command that opens a shell on the first master, through the bastion if there is one. */
+function sshLineThrough(bastion: JumpHost | undefined, cluster: Machines, sshPort: number): string {
+  const lineTo = ({
+    host,
+    port = sshPort,
+    user = cluster.sshUser,
+    privateKeyFile,
+  }: Partial<JumpHost> = {}) => {
+    const file = privateKeyFile === undefined ? "var.private_key_file" : JSON.stringify(privateKeyFile);
+    return `ssh -i ${QUOTED_KEY.replaceAll("var.private_key_file", () => file)} -p ${port} ${user}@${host}`;
+  };
+  const line = lineTo(cluster.masters[0]);
+  if (bastion === undefined) return line;
+  // ProxyJump would not use the key for the bastion.
+  const proxy = `'\${replace("${lineTo(bastion)} -W %h:%p", "'", "'\\\\''")}'`;
+  return line.replace(/^ssh /, () => `ssh -o ProxyCommand=${proxy} `);
+}
+
+/** `export` lines for `eval`, with the variable names that the guide uses. */
+export function shellExports(cluster: Machines, { sshPort }: { readonly sshPort: number }): string {
+  const assignments = [
+    `KEY=${QUOTED_KEY}`,
+    `SSH_PORT=${sshPort}`,
+    `MASTER=${cluster.masters[0]?.host}`,
+    ...cluster.agents.map(({ host }, index) => `SLAVE${index}=${host}`),
+  ];
+  return assignments.map((assignment) => `export ${assignment}`).join("\n");
+}
+
+/** Part of the output about the cluster from which the command `sock-shop` learns of the bastion. */
+function bastionOutput(bastion: JumpHost | undefined, sshPort: number): Record<string, unknown> {
+  if (bastion === undefined) return {};
+  const { host, port = sshPort, user, privateKeyFile: key_file } = bastion;
+  return { bastion: { host, port, user, key_file } };
 }

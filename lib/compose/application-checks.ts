@@ -9,12 +9,7 @@ import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defa
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
 import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
 import { validateDataFolders } from "../mesos/workloads/task-properties/task-volume";
-import {
-  type PropertyKind,
-  type PropertyKinds,
-  validateKind,
-  validateKinds,
-} from "../private/property-kinds";
+import { type PropertyKinds, validateKind, validateKinds } from "../private/property-kinds";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 import { isProjectFolder } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
@@ -39,62 +34,24 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   defaultsVersion: "number",
 };
 
-/** The options of a service that are properties of a task. */
-const OF_TASKS = [
-  "image",
-  "command",
-  "args",
-  "user",
-  "workingDirectory",
-  "stopSignal",
-  "startTimeoutSec",
-  "environment",
-  "secrets",
-  "secretsVersion",
-  "role",
-  "cpus",
-  "memoryMiB",
-  "memoryLimitMiB",
-  "ulimits",
-  "capabilities",
-  "seccomp",
-  "volumes",
-  "files",
-  "tmpfs",
-  "sharedMemoryMiB",
-  "readOnlyRoot",
-  "links",
-  "protection",
-  "clusterAccess",
-  "routes",
-  "publishedPorts",
-  "healthCheck",
-  "agentGroup",
-  "replicas",
-  "autoscaling",
-  "fixedAddress",
-  "spread",
-  "updateStrategy",
-  "rollBackOnChangedData",
-] as const;
-
-const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
+/** The options of a service that are no properties of a task. */
+const OWN_OPTIONS: Required<PropertyKinds<Omit<ComposeServiceOptions, keyof typeof TASK_RULES>>> = {
   skip: "flag",
   ignoreKeys: "texts",
   mounts: "object",
   plainVariables: "texts",
   restartWhenUnhealthy: "flag",
   allowConcurrentWriters: "flag",
-  keepImageVolumes: "flag",
   job: "flag",
   schedule: "text",
   timeZone: "text",
   timeLimitSec: "number",
-  ...(Object.fromEntries(OF_TASKS.map((name) => [name, TASK_RULES[name].kind])) as Record<
-    (typeof OF_TASKS)[number],
-    PropertyKind
-  >),
 };
+
+const OPTIONS = [
+  ...Object.entries(OWN_OPTIONS),
+  ...Object.entries(TASK_RULES).map(([name, { kind }]) => [name, kind] as const),
+];
 
 /** With `-data`, it must be the name of a volume. */
 const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
@@ -135,7 +92,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
   for (const [service, options] of Object.entries(props.services ?? {})) {
     const name = `services.${service}`;
     validateKind(scope, name, options, { kind: "object", isRequired: true });
-    for (const [key, kind] of Object.entries(OPTIONS))
+    for (const [key, kind] of OPTIONS)
       validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
     if (options.replicas === 0)
       throw new ValidationError(

@@ -14,14 +14,13 @@ import { ImageCatalog } from "../mesos/workloads/images/lookup/image-catalog";
 import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
 import { withLentBuilds } from "./planning/lent-builds";
-import { reportMailServers } from "./planning/mail-servers";
+import { reportMailServers } from "./planning/local-urls";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
 import { unsetSecrets } from "./planning/unset-secrets";
-import { refuseHostNetwork } from "./ports/host-network";
+import { refuseHostNetwork, reportPorts } from "./ports/port-findings";
 import { type ServiceWithPorts, withPorts } from "./ports/planned-ports";
-import { reportPorts } from "./ports/port-findings";
-import { withDefaultNetworks, withinNetworks } from "./proxies/route-networks";
+import { withDefaultNetworks, withinNetworks } from "./proxies/task-routes";
 import type { ReadProject } from "./reading/project";
 import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf, type Path } from "./reading/tree";
@@ -83,13 +82,16 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
+  const hasData = services.some(
+    (one) => one.imageVolumes || one.mounts.some(({ kind }) => kind === ComposeMount.VOLUME),
+  );
   return {
     applicationName,
     folder,
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],
-    keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
+    keepsData: hasData || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
     hide,
@@ -118,10 +120,6 @@ function planWithPorts(
   );
   reportPorts(services, context);
   return services;
-}
-
-function hasData({ imageVolumes, mounts }: PlannedService): boolean {
-  return imageVolumes !== undefined || mounts.some(({ kind }) => kind === ComposeMount.VOLUME);
 }
 
 function fromCluster({

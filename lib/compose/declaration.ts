@@ -20,7 +20,8 @@ import type { ComposeService, Properties } from "./planning/service";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
 import { serviceProps } from "./service-props";
-import { declareUploads } from "./uploads";
+import { VolumeUpload } from "../mesos/workloads/volumes/uploads/volume-upload";
+import { sha256 } from "../contracts/hash";
 
 /** The constructs of an application. */
 export interface Declaration {
@@ -30,7 +31,7 @@ export interface Declaration {
 }
 
 /** The keys of a service from which a property may come. */
-export const ORIGINS: Readonly<Record<string, readonly string[]>> = {
+const ORIGINS: Readonly<Record<string, readonly string[]>> = {
   image: ["build", "image"],
   command: ["entrypoint"],
   args: ["command"],
@@ -60,21 +61,24 @@ export function declareApplication(
   plan: ApplicationPlan,
 ): Declaration {
   const { cluster } = props;
+  const launcher = Launcher.of(cluster);
   validateRouter(scope, cluster, plan);
   const volume = volumeOf(scope, props, plan);
   if (volume !== undefined)
     for (const planned of plan.services)
       attempt(planned.service, () => declareUploads(scope, planned, volume));
-  updateAsWhole(scope, Launcher.of(cluster), plan);
-  allowMoves(Launcher.of(cluster), plan);
+  updateAsWhole(scope, launcher, plan);
+
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
-    const { service, isJob } = planned;
-    Launcher.of(cluster).policies.setOrigin(service.taskName, originOf(planned));
-    if (planned.isOffline) Launcher.of(cluster).policies.setOffline(service.taskName);
+    const { service, isJob, image } = planned;
+    // Others may have data in their containers.
+    if (image?.paths.length === 0 && !image.isUnread) launcher.amendments.allowMoves(service.taskName);
+    launcher.policies.setOrigin(service.taskName, originOf(planned));
+    if (planned.isOffline) launcher.policies.setOffline(service.taskName);
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)
-      Launcher.of(cluster).amendments.setEntrypoint(service.taskName, entrypoint.length);
+      launcher.amendments.setEntrypoint(service.taskName, entrypoint.length);
     const common = {
       cluster,
       image: NO_IMAGE,
@@ -104,12 +108,6 @@ function originOf({ service, mounts }: PlannedService): Origin {
     composeName: service.name,
     ...(folderKeys.length > 0 && { folderKeys }),
   };
-}
-
-/** Leaves out the services that may have data in their containers. */
-function allowMoves({ amendments }: Launcher, { services }: ApplicationPlan): void {
-  for (const { service, image } of services)
-    if (image?.paths.length === 0 && !image.isUnread) amendments.allowMoves(service.taskName);
 }
 
 function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPlan): void {
@@ -149,7 +147,24 @@ function attempt<Result>(service: ComposeService, step: () => Result): Result | 
     const [, property = ""] = /'(\w+)/.exec(text) ?? [];
     const key = [...(ORIGINS[property] ?? []), property].find((one) => find(service.tree, one) !== undefined);
     const path = key === undefined || property in service.options ? [] : [key];
-    service.report("refused", path, path[0] === "build" ? text.replace(/^'image'/, "its context") : text);
+    service.refuse(path, path[0] === "build" ? text.replace(/^'image'/, "its context") : text);
     return undefined;
+  }
+}
+
+/**
+ * Declares the uploads of a service that no other one has declared. Tasks find only those that exist before them.
+ *
+ * @throws ValidationError if the volume cannot get one
+ */
+function declareUploads(scope: Construct, { mounts }: PlannedService, volume: IVolume): void {
+  for (const { upload, source: subPath } of mounts) {
+    const id = `Upload ${sha256(subPath).slice(0, 12)}`;
+    if (upload === undefined || scope.node.tryFindChild(id) !== undefined) continue;
+    const { files, ...props } = upload;
+    // Another stack's volume, or a folder that another application fills, takes no upload, and an empty source needs none.
+    const isTaken = VolumeUpload.into(volume).some((other) => other.props.subPath === subPath);
+    if (files.length > 0 || (volume._place.agent !== undefined && !isTaken))
+      new VolumeUpload(scope, id, { ...props, volume, subPath });
   }
 }

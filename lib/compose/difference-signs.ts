@@ -1,10 +1,7 @@
 /** Finds the deliberate differences from Docker that affect a file. It cannot see the programs inside an image. */
-import { readFileSync } from "node:fs";
-import { statsOf } from "../private/file-stats";
 import { type Difference, type DifferenceId, DIFFERENCES } from "./differences";
 import { ComposeMount } from "./planning/compose-service-options";
-import { dockerfileText } from "./planning/images";
-import { variablesOf } from "./planning/local-urls";
+import { dockerfileText, readableText } from "./planning/images";
 import type { PlannedService } from "./planning/plan";
 import { find } from "./reading/tree";
 
@@ -34,7 +31,7 @@ const SIGNS: Readonly<
   "router-is-peer": ({ hasRoute }) => hasRoute,
   "overlapping-updates": ({ startsFirst, hasRoute }) => startsFirst && hasRoute,
   "translated-addresses": ({ service }, all) =>
-    variablesOf(service)
+    service.variables
       .flatMap(([name, value]) =>
         /trusted.?prox|(?:allow|white).{0,6}ips?$|real.?ip/i.test(name) ? value.split(/[^\w.-]/) : [],
       )
@@ -81,17 +78,8 @@ function scriptsOf({ service, mounts }: PlannedService): string {
   return [
     ...[entrypoint, command, healthcheck?.test].map((words) => words?.join(" ")),
     build && dockerfileText(service),
-    ...mounted.map(({ source }) => textOf(source)),
+    ...mounted.map(({ source }) => readableText([source])),
   ]
     .join("\n")
     .replace(/^[ \t]*(?:#.*)?/gm, "");
-}
-
-/** The check of the mount reports a file that cannot be read. */
-function textOf(file: string): string {
-  try {
-    return statsOf(file)?.isFile() ? readFileSync(file, "utf8") : "";
-  } catch {
-    return "";
-  }
 }

@@ -11,11 +11,10 @@ import { declareApplication } from "./declaration";
 import { VOLUME_GIB } from "../mesos/workloads/volumes/volumes";
 import { differencesIn, type FoundDifference } from "./difference-signs";
 import { knownMounts } from "./planning/image-volumes";
-import { NEEDS_CONSENT } from "./planning/kept-binds";
-import { reportMailServers } from "./planning/mail-servers";
+import { reportMailServers } from "./planning/local-urls";
 import type { PlannedService } from "./planning/plan";
 import { warnOfRouter } from "./ports/port-findings";
-import { CHALLENGE_ADVICE, type PortSummary, portSummary } from "./ports/summary";
+import { type PortSummary, portSummary } from "./ports/summary";
 import type { PlannedRoute } from "./proxies/planned-routes";
 import { type Finding, findingLines, type Level, pathFrom } from "./reading/findings";
 import { remediesFor, type Remedy } from "./remedies";
@@ -160,8 +159,8 @@ function findingsWith(web: WebPort | undefined, plan: ApplicationPlan): Finding[
   if (guessed) warnOfRouter(guessed);
   return plan
     .findings()
-    .filter(({ text }) => ![CHALLENGE_ADVICE, plan.hide(CHALLENGE_ADVICE)].includes(text))
-    .map((one) => (one.text.includes(NEEDS_CONSENT) ? { ...one, level: "warning" as const } : one));
+    .filter(({ topic }) => topic !== "challenge")
+    .map((one) => (one.topic === "consent" ? { ...one, level: "warning" as const } : one));
 }
 
 /** A route in the options is the user's choice of the page. */

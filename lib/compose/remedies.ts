@@ -21,7 +21,7 @@ export function remediesFor(refusals: readonly Finding[], plan: ApplicationPlan)
   const services = plan.services.map(({ service }) => service);
   const all = refusals.flatMap((refusal): Remedy[][] => {
     const service = services.find(({ name }) => refusal.path[0] === "services" && refusal.path[1] === name);
-    if (/give the services .*the property routes/.test(refusal.text))
+    if (refusal.topic === "all routes")
       return services.filter(isProxied).map(({ name }) => [{ kind: "skipRoutes", service: name }]);
     if (service === undefined) return [];
     // A part with the value of a variable must not be printed.
@@ -38,15 +38,13 @@ function isProxied({ tree, keys }: ComposeService): boolean {
   return labels !== undefined || Object.keys(keys.environment ?? {}).some((one) => /^VIRTUAL_HOST/.test(one));
 }
 
-function withinService({ path, text }: Finding, { name: service, keys, tree }: ComposeService): Remedy[] {
+function withinService({ path, topic }: Finding, { name: service, keys, tree }: ComposeService): Remedy[] {
   const steps = path.slice(2);
-  const mount = steps[0] === "volumes" ? keys.volumes?.[Number(steps[1])] : undefined;
-  // A mount that cannot be read is missing from the list, so the others have moved up.
-  if (mount?.type === "bind" && steps.length === 2 && !text.startsWith("must be")) {
-    const skip: Remedy = { kind: "skipMount", service, part: mount.target };
-    return text.includes("ComposeMount.UPLOAD") ? [{ ...skip, kind: "upload" }, skip] : [skip];
+  if (topic === "mount" || topic === "upload") {
+    const skip: Remedy = { kind: "skipMount", service, part: keys.volumes?.[Number(steps[1])]?.target };
+    return topic === "upload" ? [{ ...skip, kind: "upload" }, skip] : [skip];
   }
-  if (text.includes("give the service the property routes")) return [{ kind: "skipRoutes", service }];
+  if (topic === "routes") return [{ kind: "skipRoutes", service }];
   const [key = ""] = steps.join(".").split(/\.\d+(?:\.|$)/);
   const isPresent = find(tree, ...key.split(".")) !== undefined;
   return isPresent && !ESSENTIAL.test(key) ? [{ kind: "skipKey", service, part: key }] : [];

@@ -58,10 +58,7 @@ export function serviceProps(
     [CONTAINER]: { ...properties[CONTAINER], imageVolumes: imageRules(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },
     files: { ...Object.fromEntries(files), ...options.files },
-    volumes: [
-      ...(volume === undefined ? [] : [...taskVolumes(planned, volume), ...imageVolume(planned, volume)]),
-      ...(options.volumes ?? []),
-    ],
+    volumes: [...(volume === undefined ? [] : taskVolumes(planned, volume)), ...(options.volumes ?? [])],
   });
   return withDockerLifecycle(planned, all);
 }
@@ -78,12 +75,15 @@ function taskFile(
     : TaskFile.fromPath(content.source, options);
 }
 
-function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): TaskVolume[] {
+function taskVolumes(
+  { service, mounts, imageVolumes: store }: PlannedService,
+  volume: IVolume,
+): TaskVolume[] {
   const {
     allowConcurrentWriters = replicasOf(service) > 1 ||
       service.keys.deploy?.update_config?.order === "start-first",
   } = service.options;
-  return mounts
+  const own = mounts
     .filter(({ kind }) => kind === ComposeMount.VOLUME)
     .map(({ path, source, isReadOnly, traits }) => ({
       ...(traits && { [TRAITS]: traits }),
@@ -93,23 +93,16 @@ function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): Task
       readOnly: isReadOnly,
       allowConcurrentWriters,
     }));
-}
-
-function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume): TaskVolume[] {
-  return imageVolumes ? [storeMount(volume, imageVolumes.folder, mostReplicasOf(service))] : [];
+  return store ? [...own, storeMount(volume, store.folder, mostReplicasOf(service))] : own;
 }
 
 function imageRules({
   service,
   properties,
-  imageVolumes,
-  disposable = [],
+  imageVolumes: store,
+  disposable,
 }: PlannedService): ImageVolumeRules {
   const { keepImageVolumes, readOnlyRoot = properties.readOnlyRoot } = service.options;
   const isGuarded = keepImageVolumes !== false && !readOnlyRoot;
-  return storeRules(
-    imageVolumes?.unkept ?? (isGuarded ? disposable : []),
-    isGuarded,
-    imageVolumes?.undeclared,
-  );
+  return storeRules(store?.unkept ?? ((isGuarded && disposable) || []), isGuarded, store?.undeclared);
 }

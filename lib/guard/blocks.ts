@@ -3,9 +3,5 @@ export type Block = Readonly<Record<string, unknown>>;
 
 /** Nested blocks as a list. In the configuration there may be one, several or none. */
 export function blocksOf(value: unknown): Block[] {
-  return value === undefined || value === null
-    ? []
-    : Array.isArray(value)
-      ? (value as Block[])
-      : [value as Block];
+  return [value ?? []].flat() as Block[];
 }

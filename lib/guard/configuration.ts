@@ -80,10 +80,15 @@ export interface Resource {
 /** Every resource of a configuration. */
 export function resourcesOf({ resource = {} }: Configuration): Resource[] {
   return Object.entries(resource).flatMap(([type, blocks]) =>
-    Object.values(blocks).map((block) => ({ type, block, path: pathOf(block) })),
+    Object.values(blocks).map((block) => ({ type, block, path: (block["//"] as Comment).metadata.path })),
   );
 }
 
-function pathOf(block: Block): string {
-  return (block["//"] as { metadata: { path: string } }).metadata.path;
+/** The variable to which a value refers, if it is nothing but such a reference. */
+export function variableIn(stack: TerraformStack, value: string): TerraformVariable | undefined {
+  const variables = stack.node.findAll().filter((one) => one instanceof TerraformVariable);
+  const reference = resolve(stack, value);
+  return variables.find(({ friendlyUniqueId }) => reference === `\${var.${friendlyUniqueId}}`);
 }
+
+type Comment = { metadata: { path: string } };

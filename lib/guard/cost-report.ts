@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { Annotations, Fn, Lazy, Op, TerraformLocal, TerraformStack, TerraformVariable, Token } from "cdktf";
+import { Annotations, Fn, Lazy, Op, TerraformLocal, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { providersOf } from "../private/aws-provider";
@@ -9,7 +9,7 @@ import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
 import { validateKnownNumber } from "../private/whole-number";
 import { refuseUnknownProperties } from "../private/unknown-properties";
-import { configurationOf, resolve } from "./configuration";
+import { configurationOf, resolve, variableIn } from "./configuration";
 import { budgetProblem, costPage, costText } from "./cost-text";
 import { type Costs, costsIn, withOtherRegions } from "./costs";
 import { priceTable } from "./prices";
@@ -155,12 +155,9 @@ export class CostReport extends Construct {
   /** The region itself, or the default of the variable that holds it; undefined if there is none. */
   private shownRegion(region = this.props.region): ShownRegion | undefined {
     if (!Token.isUnresolved(region)) return { name: region };
-    const name = /^\$\{var\.([\w-]+)\}$/.exec(String(resolve(this.stack, region)))?.[1];
-    const variable = this.stack.node
-      .findAll()
-      .find((one) => one instanceof TerraformVariable && one.friendlyUniqueId === name);
-    const value: unknown = (variable as TerraformVariable | undefined)?.default;
-    return typeof value === "string" ? { name: value, variable: name } : undefined;
+    const variable = variableIn(this.stack, region);
+    const name: unknown = variable?.default;
+    return typeof name === "string" ? { name, variable: variable?.friendlyUniqueId } : undefined;
   }
 }
 

@@ -1,23 +1,15 @@
-import { type Costs, HOURS_A_MONTH, type Part } from "./costs";
+import { type Costs, HOURS_A_MONTH } from "./costs";
 import { priceTable } from "./prices";
 
 /** @see https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/burstable-performance-instances-unlimited-mode.html */
 const CREDITS =
   "busy T3 machines add $0.05 for each vCPU-hour above their baseline, which monthlyBudget does not count";
 
+const dollars = (amount?: number) => (amount === undefined ? undefined : `$${amount.toFixed(0)}`);
+
 /** `$0.34 an hour and $246 a month`. */
 function price(monthly: number): string {
   return `$${(monthly / HOURS_A_MONTH).toFixed(2)} an hour and $${monthly.toFixed(0)} a month`;
-}
-
-/** The parts of the costs in a sentence: `1 t3.small $17, 3 t3.large $200`. */
-function partList(parts: readonly Part[]): string {
-  return parts
-    .map(
-      ({ name, monthly }) =>
-        `${name} ${monthly === undefined ? "(price not known)" : `$${monthly.toFixed(0)}`}`,
-    )
-    .join(", ");
 }
 
 /**
@@ -26,7 +18,8 @@ function partList(parts: readonly Part[]): string {
  * @returns an empty text if the stack is within the budget
  */
 export function budgetProblem({ region, parts, monthly, unknown }: Costs, budget: number): string {
-  const list = `Each month: ${partList(parts)}`;
+  const prices = parts.map((part) => `${part.name} ${dollars(part.monthly) ?? "(price not known)"}`);
+  const list = `Each month: ${prices.join(", ")}`;
   if (monthly > budget) {
     return (
       `this costs $${monthly.toFixed(0)} a month in ${region}, and monthlyBudget is $${budget}; ` +
@@ -47,14 +40,18 @@ export function budgetProblem({ region, parts, monthly, unknown }: Costs, budget
  * @param page path of the page with the costs in every region
  */
 export function costText(costs: Costs, variable: string | undefined, page: string): string {
-  const { parts, monthly, dates } = costs;
-  if (priceTable().regions[costs.region] === undefined) {
-    return `AWS's prices in ${where(costs, variable)} are not known; for other regions, see ${page}`;
+  const { region, parts, monthly, dates } = costs;
+  const where = variable === undefined ? region : `${region}, the default of ${variable}`;
+  if (priceTable().regions[region] === undefined) {
+    return `AWS's prices in ${where} are not known; for other regions, see ${page}`;
   }
   const width = Math.max(...parts.map(({ name }) => name.length));
   return [
-    `${least(costs)}${price(monthly)} in ${where(costs, variable)}, without traffic and logs`,
-    ...parts.map((part) => `  ${part.name.padEnd(width)}  ${partPrice(part)}`),
+    `${least(costs)}${price(monthly)} in ${where}, without traffic and logs`,
+    ...parts.map(
+      (part) =>
+        `  ${part.name.padEnd(width)}  ${part.monthly === undefined ? "price not known" : price(part.monthly)}`,
+    ),
     ...(parts.some(({ name }) => /^\d+ t3a?\./.test(name)) ? [CREDITS] : []),
     `AWS's list prices of ${period(dates)}; for other regions, see ${page}`,
   ].join("\n");
@@ -65,16 +62,8 @@ function least({ unknown }: Costs): string {
   return unknown.length === 0 ? "" : "at least ";
 }
 
-function where({ region }: Costs, variable: string | undefined): string {
-  return variable === undefined ? region : `${region}, the default of ${variable}`;
-}
-
 function period(dates: readonly string[]): string {
   return [...new Set(dates)].join(" to ") || "an unknown date";
-}
-
-function partPrice({ monthly }: Part): string {
-  return monthly === undefined ? "price not known" : price(monthly);
 }
 
 /** Formats the costs in all regions as a Markdown page. */
@@ -84,9 +73,7 @@ export function costPage(costs: readonly Costs[]): string {
     const { region, parts, monthly, dates } = one;
     const total = `${least(one)}$${monthly.toFixed(0)}`;
     const hourly = `${least(one)}$${(monthly / HOURS_A_MONTH).toFixed(2)}`;
-    const cells = parts.map((part) =>
-      part.monthly === undefined ? "not known" : `$${part.monthly.toFixed(0)}`,
-    );
+    const cells = parts.map((part) => dollars(part.monthly) ?? "not known");
     return [region, hourly, total, ...cells, period(dates)];
   });
   const head = ["region", "an hour", "a month", ...names, "prices of"];

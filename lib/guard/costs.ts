@@ -1,4 +1,4 @@
-import { type PriceList, priceTable } from "./prices";
+import { priceTable } from "./prices";
 
 /** Hours in a month, as AWS counts them in its price examples. */
 export const HOURS_A_MONTH = 730;
@@ -28,7 +28,9 @@ export function costsIn(region: string, usage: ReadonlyMap<string, number>): Cos
   const lists = priceTable().regions[region] ?? [];
   const found = [...usage].map(([item, amount]) => {
     const list = lists.find(({ prices }) => typeof prices[item] === "number");
-    return { list, part: { name: partName(item, amount), monthly: monthlyPrice(list, item, amount) } };
+    const unit = list?.prices[item];
+    const monthly = unit && unit * amount * (isVolume(item) ? 1 : HOURS_A_MONTH);
+    return { list, part: { name: partName(item, amount), monthly } };
   });
   const parts = found.map(({ part }) => part);
   const dates = found.flatMap(({ list }) => list?.date ?? []);
@@ -53,11 +55,6 @@ export function withOtherRegions(own: Costs, others: readonly Costs[]): Costs {
   );
   const dates = [own, ...others].flatMap((costs) => costs.dates);
   return sumOf(own.region, [...own.parts, ...added], dates);
-}
-
-function monthlyPrice(list: PriceList | undefined, item: string, amount: number): number | undefined {
-  const unit = list?.prices[item];
-  return unit === undefined ? undefined : unit * amount * (isVolume(item) ? 1 : HOURS_A_MONTH);
 }
 
 function isVolume(item: string): boolean {

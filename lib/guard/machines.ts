@@ -1,30 +1,34 @@
-import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
-import { type Finding, SecurityCheck } from "./finding";
+import { type Block, blocksOf, type Resource } from "./configuration";
 
 /** Finds volumes that are not encrypted. */
-export function plainVolumes(configuration: Configuration): Finding[] {
-  return resourcesOf(configuration).flatMap((resource) =>
-    volumesOf(resource)
-      .filter(({ encrypted }) => encrypted !== true && encrypted !== "true")
-      .map(({ property, encrypted }) => ({
-        check: SecurityCheck.VOLUME_ENCRYPTION,
-        path: resource.path,
-        problem: `'${property}' must be true, got ${JSON.stringify(encrypted) ?? "nothing"}`,
-      })),
-  );
+export function plainVolumes({ type, block }: Resource): string[] {
+  if (type === "aws_ebs_volume") return unencrypted("encrypted", [block]);
+  if (type === "aws_launch_template") {
+    const disks = blocksOf(block.block_device_mappings).flatMap(({ ebs }) => blocksOf(ebs));
+    return unencrypted("block_device_mappings.ebs.encrypted", disks);
+  }
+  if (!INSTANCES.includes(type)) return [];
+  const roots = blocksOf(block.root_block_device);
+  // An instance has a root volume even if the configuration does not mention it.
+  const isImplied = roots.length === 0 && block.launch_template === undefined;
+  return [
+    ...unencrypted("root_block_device.encrypted", isImplied ? [{}] : roots),
+    ...unencrypted("ebs_block_device.encrypted", blocksOf(block.ebs_block_device)),
+  ];
 }
 
-/** Finds instances whose metadata service answers requests without a token (IMDSv1). */
-export function openMetadata(configuration: Configuration): Finding[] {
-  return resourcesOf(configuration)
-    .filter(({ type, block }) => INSTANCES.includes(type) && block.launch_template === undefined)
-    .map((resource) => ({ resource, options: blocksOf(resource.block.metadata_options)[0] ?? {} }))
-    .filter(({ options }) => options.http_tokens !== "required" && options.http_endpoint !== "disabled")
-    .map(({ resource: { path }, options }) => ({
-      check: SecurityCheck.METADATA_SERVICE,
-      path,
-      problem: `'metadata_options.http_tokens' must be "required", got ${JSON.stringify(options.http_tokens) ?? "nothing"}`,
-    }));
+function unencrypted(property: string, volumes: readonly Block[]): string[] {
+  return volumes
+    .filter(({ encrypted }) => encrypted !== true && encrypted !== "true")
+    .map(({ encrypted }) => `'${property}' must be true, got ${JSON.stringify(encrypted) ?? "nothing"}`);
+}
+
+/** Finds an instance whose metadata service answers requests without a token (IMDSv1). */
+export function openMetadata({ type, block }: Resource): string[] {
+  if (!INSTANCES.includes(type) || block.launch_template !== undefined) return [];
+  const { http_tokens: tokens, http_endpoint: endpoint } = blocksOf(block.metadata_options)[0] ?? {};
+  if (tokens === "required" || endpoint === "disabled") return [];
+  return [`'metadata_options.http_tokens' must be "required", got ${JSON.stringify(tokens) ?? "nothing"}`];
 }
 
 const INSTANCES = [
@@ -33,37 +37,3 @@ const INSTANCES = [
   "aws_launch_template",
   "aws_launch_configuration",
 ];
-
-interface BlockDevice {
-  readonly property: string;
-  readonly encrypted: unknown;
-}
-
-function volumesOf({ type, block }: Resource): BlockDevice[] {
-  switch (type) {
-    case "aws_ebs_volume":
-      return [{ property: "encrypted", encrypted: block.encrypted }];
-    case "aws_launch_template":
-      return blocksOf(block.block_device_mappings)
-        .flatMap(({ ebs }) => blocksOf(ebs))
-        .map(({ encrypted }) => ({ property: "block_device_mappings.ebs.encrypted", encrypted }));
-    case "aws_instance":
-    case "aws_spot_instance_request":
-    case "aws_launch_configuration":
-      return [...rootVolume(block), ...volumes("ebs_block_device", blocksOf(block.ebs_block_device))];
-    default:
-      return [];
-  }
-}
-
-/** Root volume of an instance, which exists even if the configuration does not mention it. */
-function rootVolume(block: Block): BlockDevice[] {
-  const written = blocksOf(block.root_block_device);
-  return block.launch_template === undefined || written.length > 0
-    ? volumes("root_block_device", written.length > 0 ? written : [{}])
-    : [];
-}
-
-function volumes(property: string, blocks: readonly Block[]): BlockDevice[] {
-  return blocks.map(({ encrypted }) => ({ property: `${property}.encrypted`, encrypted }));
-}

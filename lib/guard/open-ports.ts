@@ -1,8 +1,7 @@
 import { parseNetwork } from "../contracts/ipv4";
 import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../contracts/ports";
 import { PUBLISHED_RULE } from "../mesos/access/routes/published-ports";
-import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
-import { type Finding, SecurityCheck } from "./finding";
+import { type Block, blocksOf, type Configuration, type Resource } from "./configuration";
 
 /** Ports for administrators, or for traffic inside a cluster. */
 interface InnerPorts {
@@ -22,26 +21,23 @@ const INNER_PORTS: readonly InnerPorts[] = [
 /** Shortest prefix of a network that may be let in. A larger network counts as everybody. */
 const SHORTEST_PREFIX = 8;
 
-/** An ingress rule, whichever resource declares it. */
-interface Ingress {
-  readonly networks: readonly unknown[];
-  readonly forEach?: unknown;
-  readonly protocol: unknown;
-  readonly from: unknown;
-  readonly to: unknown;
+/** Finds rules that open ports for administrators or for traffic inside a cluster to everybody. */
+export function openPorts(resource: Resource, configuration: Configuration): string[] {
+  if (isPublishedDns(resource)) return [];
+  return ingressesOf(resource).flatMap((rule) => {
+    const open = networksOf(rule, configuration).filter(isEverybody);
+    const ports = innerPorts(rule);
+    if (open.length === 0 || ports.length === 0) return [];
+    return `${open.join(" and ")} must not reach ${ports.join(", ")}; name the networks that may`;
+  });
 }
 
-/** Finds rules that open ports for administrators or for traffic inside a cluster to everybody. */
-export function openPorts(configuration: Configuration): Finding[] {
-  return resourcesOf(configuration)
-    .filter((resource) => !isPublishedDns(resource))
-    .flatMap((resource) =>
-      ingressesOf(resource).flatMap((ingress) => {
-        const open = networksOf(ingress, configuration).filter(isEverybody);
-        const ports = innerPorts(ingress);
-        return open.length === 0 || ports.length === 0 ? [] : [finding(resource.path, open, ports)];
-      }),
-    );
+/** The ingress rules of a resource. Newer resources name a rule's networks and protocol differently. */
+function ingressesOf({ type, block }: Resource): Block[] {
+  if (type === "aws_vpc_security_group_ingress_rule") return [block];
+  if (type === "aws_security_group_rule") return block.type === "ingress" ? [block] : [];
+  const isGroup = type === "aws_security_group" || type === "aws_default_security_group";
+  return isGroup ? blocksOf(block.ingress) : [];
 }
 
 /** Such a rule is one of a load balancer, and leads to a task instead of the agent's name server. */
@@ -53,52 +49,12 @@ function isPublishedDns({ block }: Resource): boolean {
   );
 }
 
-function finding(path: string, networks: readonly string[], ports: readonly string[]): Finding {
-  return {
-    check: SecurityCheck.OPEN_PORT,
-    path,
-    problem: `${networks.join(" and ")} must not reach ${ports.join(", ")}; name the networks that may`,
-  };
-}
-
-function ingressesOf({ type, block }: Resource): Ingress[] {
-  switch (type) {
-    case "aws_vpc_security_group_ingress_rule":
-      return [
-        {
-          networks: [block.cidr_ipv4, block.cidr_ipv6],
-          forEach: block.for_each,
-          protocol: block.ip_protocol,
-          from: block.from_port,
-          to: block.to_port,
-        },
-      ];
-    case "aws_security_group_rule":
-      return block.type === "ingress" ? [older(block)] : [];
-    case "aws_security_group":
-    case "aws_default_security_group":
-      return blocksOf(block.ingress).map(older);
-    default:
-      return [];
-  }
-}
-
-function older(block: Block): Ingress {
-  const networks = [block.cidr_blocks, block.ipv6_cidr_blocks].flatMap((list) => list ?? []);
-  return {
-    networks,
-    forEach: block.for_each,
-    protocol: block.protocol,
-    from: block.from_port,
-    to: block.to_port,
-  };
-}
-
 /** Networks written in a rule, in its expressions, or in the defaults of the variables that it uses. */
-function networksOf({ networks, forEach }: Ingress, { variable = {} }: Configuration): string[] {
-  const texts = networks.filter((network) => network !== undefined).map(String);
+function networksOf(rule: Block, { variable = {} }: Configuration): string[] {
+  const networks = [rule.cidr_ipv4, rule.cidr_ipv6, rule.cidr_blocks, rule.ipv6_cidr_blocks];
+  const texts = networks.flatMap((one) => one ?? []).map(String);
   const expressions = texts.some((text) => text.includes("each."))
-    ? [...texts, JSON.stringify(forEach)]
+    ? [...texts, JSON.stringify(rule.for_each)]
     : texts;
   const variables = expressions.flatMap((text) =>
     [...text.matchAll(/\bvar\.(\w+)/g)].map(([, name]) => name as string),
@@ -114,7 +70,7 @@ export function isEverybody(network: string): boolean {
 }
 
 /** Inner ports that a rule opens: all of them if only Terraform knows the ports of the rule. */
-function innerPorts({ protocol, from, to }: Ingress): string[] {
+function innerPorts({ ip_protocol, protocol = ip_protocol, from_port: from, to_port: to }: Block): string[] {
   const [first, last] = typeof from === "number" && typeof to === "number" ? [from, to] : [0, 65_535];
   const name = { "-1": "all", "6": "tcp", "17": "udp" }[String(protocol)] ?? String(protocol).toLowerCase();
   const opened = INNER_PORTS.filter(

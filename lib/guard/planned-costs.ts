@@ -26,12 +26,8 @@ export function plannedCosts(resources: readonly PlannedResource[]): Costs[] {
   for (const resource of resources) {
     const usage = regions.get(resource.region) ?? new Map<string, number>();
     regions.set(resource.region, usage);
-    for (const [item, amount] of usesOf(
-      resource.type,
-      own(resource, counted),
-      templateOf(resource, templates),
-    ))
-      usage.set(item, (usage.get(item) ?? 0) + amount);
+    const uses = usesOf(resource.type, own(resource, counted), templateOf(resource, templates));
+    for (const [item, amount] of uses) usage.set(item, (usage.get(item) ?? 0) + amount);
   }
   return [...regions].map(([region, usage]) => costsIn(region, usage));
 }

@@ -1,12 +1,42 @@
 import { Annotations, type IAspect, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
-import { administratorRoles } from "./administrator-roles";
-import { configurationOf } from "./configuration";
-import { type Finding, SecurityCheck } from "./finding";
+import { administratorRoles, openDatabases } from "./tasks";
+import { configurationOf, resourcesOf } from "./configuration";
 import { openMetadata, plainVolumes } from "./machines";
-import { openDatabases } from "./open-databases";
 import { openPorts } from "./open-ports";
 import { unpinned } from "./unpinned";
+
+/** Checks that a `SecurityGuard` makes. */
+export enum SecurityCheck {
+  /**
+   * Ports for administrators, ports that machines of a cluster use among themselves, and published ports of databases must not be open to everybody.
+   *
+   * Administrators' ports are those of SSH, RDP and Docker's API. A port is open to everybody if its network is larger than a /8. If the
+   * network is a variable, the guard checks its default.
+   */
+  OPEN_PORT = "open-port",
+  /** Volumes must be encrypted. */
+  VOLUME_ENCRYPTION = "volume-encryption",
+  /** The metadata service of instances must require a token (IMDSv2). */
+  METADATA_SERVICE = "metadata-service",
+  /**
+   * Software of machines and images of tasks and jobs must have a fixed version.
+   *
+   * It refuses images with `latest` or no version, and `artifacts` without a version, a checksum or `allowUnverified`.
+   */
+  UNPINNED_ARTIFACT = "unpinned-artifact",
+  /** A `TaskRole` without a permissions boundary must not allow all actions, or all of IAM, on all resources. */
+  ADMINISTRATOR_ROLE = "administrator-role",
+}
+
+/** A problem that a `SecurityGuard` found. */
+interface Finding {
+  readonly check: SecurityCheck;
+  /** Path of the construct. */
+  readonly path: string;
+  /** Description of the problem, without the path. */
+  readonly problem: string;
+}
 
 /** An accepted problem, with the reason. */
 interface Acceptance {
@@ -96,12 +126,18 @@ export class SecurityGuard implements IAspect {
 /** Problems of these constructs of a stack. */
 function findingsOf(stack: TerraformStack, constructs: ReadonlyMap<string, IConstruct>): Finding[] {
   const configuration = configurationOf(stack);
+  const resources = resourcesOf(configuration).map((one) => [one.path, one] as const);
+  const find = <Part>(
+    check: SecurityCheck,
+    parts: Iterable<readonly [string, Part]>,
+    of: (part: Part) => string[],
+  ) => [...parts].flatMap(([path, part]) => of(part).map((problem) => ({ check, path, problem })));
   return [
-    ...openPorts(configuration),
-    ...plainVolumes(configuration),
-    ...openMetadata(configuration),
-    ...[...constructs.values()].flatMap(unpinned),
-    ...[...constructs.values()].flatMap(openDatabases),
-    ...[...constructs.values()].flatMap(administratorRoles),
+    ...find(SecurityCheck.OPEN_PORT, resources, (one) => openPorts(one, configuration)),
+    ...find(SecurityCheck.VOLUME_ENCRYPTION, resources, plainVolumes),
+    ...find(SecurityCheck.METADATA_SERVICE, resources, openMetadata),
+    ...find(SecurityCheck.UNPINNED_ARTIFACT, constructs, unpinned),
+    ...find(SecurityCheck.OPEN_PORT, constructs, openDatabases),
+    ...find(SecurityCheck.ADMINISTRATOR_ROLE, constructs, administratorRoles),
   ].filter(({ path }) => constructs.has(path));
 }

@@ -6,7 +6,6 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../mesos/workloads/mesos-task";
-import { type Finding, SecurityCheck } from "./finding";
 
 /**
  * Finds artifacts and images without a fixed version in the properties of a construct.
@@ -14,18 +13,11 @@ import { type Finding, SecurityCheck } from "./finding";
  * The library's own sources are not checked: each names a version, by tag, by package or by its URL. A download with
  * `allowUnverified` passes, because setting that accepts the risk.
  */
-export function unpinned(construct: IConstruct): Finding[] {
-  const problems =
-    construct instanceof MesosCluster || construct instanceof HostCluster
-      ? unpinnedArtifacts(construct._givenArtifacts)
-      : construct instanceof MesosTask || construct instanceof MesosJob
-        ? unpinnedImage("image", construct._image)
-        : [];
-  return problems.map((problem) => ({
-    check: SecurityCheck.UNPINNED_ARTIFACT,
-    path: construct.node.path,
-    problem,
-  }));
+export function unpinned(construct: IConstruct): string[] {
+  if (construct instanceof MesosTask || construct instanceof MesosJob)
+    return unpinnedImage("image", construct._image);
+  const isCluster = construct instanceof MesosCluster || construct instanceof HostCluster;
+  return isCluster ? unpinnedArtifacts(construct._givenArtifacts) : [];
 }
 
 function unpinnedArtifacts(artifacts: NodeArtifacts): string[] {
@@ -37,22 +29,14 @@ function unpinnedArtifacts(artifacts: NodeArtifacts): string[] {
 }
 
 function unpinnedRoute(property: string, route: ArtifactRoute): string[] {
-  switch (route.kind) {
-    case "apt":
-      return route.version === undefined
-        ? [`'${property}' must have a version, got the newest of ${JSON.stringify(route.package)}`]
-        : [];
-    case "download":
-      return route.sha256 === undefined && route.allowUnverified !== true
-        ? [
-            `'${property}' must have a sha256 or allowUnverified, got neither for ${JSON.stringify(route.url)}`,
-          ]
-        : [];
-    case "image":
-      return unpinnedImage(property, route.image);
-    default:
-      return [];
-  }
+  if (route.kind === "image") return unpinnedImage(property, route.image);
+  if (route.kind === "apt" && route.version === undefined)
+    return [`'${property}' must have a version, got the newest of ${JSON.stringify(route.package)}`];
+  if (route.kind === "download" && route.sha256 === undefined && route.allowUnverified !== true)
+    return [
+      `'${property}' must have a sha256 or allowUnverified, got neither for ${JSON.stringify(route.url)}`,
+    ];
+  return [];
 }
 
 function unpinnedImage(property: string, image: string): string[] {

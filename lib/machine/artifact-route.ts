@@ -1,9 +1,3 @@
-/** A package from the machine's own distribution, verified by the distribution's signed indexes. */
-export interface DistributionRoute {
-  readonly kind: "distribution";
-  readonly package: string;
-}
-
 /** A package from another apt repository, verified by the fingerprint of the repository's key, or without one by HTTPS alone. */
 export interface AptRoute {
   readonly kind: "apt";
@@ -29,16 +23,12 @@ export interface DownloadRoute {
   readonly allowUnverified?: true;
 }
 
-/** A container image, named with its tag or digest. */
-export interface ImageRoute {
-  readonly kind: "image";
-  readonly image: string;
-}
-
-/** Nothing to download: the machine image contains it already. */
-export interface OnImageRoute {
-  readonly kind: "onImage";
-}
-
 /** A source of an artifact, as machines read it from `artifacts.json`. */
-export type ArtifactRoute = DistributionRoute | AptRoute | DownloadRoute | ImageRoute | OnImageRoute;
+export type ArtifactRoute =
+  // verified by the signed indexes of the machine's own distribution
+  | { readonly kind: "distribution"; readonly package: string }
+  | AptRoute
+  | DownloadRoute
+  | { readonly kind: "image"; readonly image: string }
+  // nothing to download: the machine image contains it already
+  | { readonly kind: "onImage" };

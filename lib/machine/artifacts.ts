@@ -17,6 +17,7 @@ const AVENTER_KEY = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
 
 /** 0.8.0 and 0.9.0 change logging, the Docker containerizer and the web UI, but no flag, path or endpoint that we use. */
 const MESOS_VERSIONS = "1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*";
+const MESOS = { kind: "apt", package: "aventer-mesos", version: MESOS_VERSIONS } as const;
 
 /**
  * The Toil project's copy of AVENTER's repositories for Ubuntu. It is an ordinary web folder: nothing checks the hash in its URL, and it
@@ -38,20 +39,14 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
     version: "1.11.0-0.7.1",
     licence: "Apache-2.0",
     routes: [
-      ...aventer("aventer-mesos", MESOS_VERSIONS),
+      ...aventer(),
       {
         kind: "download",
         url: `${COPY}/rpm.aventer.biz/Ubuntu/noble/pool/main/a/aventer-mesos/aventer-mesos_1.11.0-0.7.1.ubuntu2404_amd64.deb`,
       },
       // That file needs libraries that Debian 12 lacks. The package for Ubuntu 22.04 declares the same ones as that for Debian 12:
       // https://github.com/m3scluster/clusterd/blob/v1.11.0-0.9.0/CMakeLists.txt
-      {
-        kind: "apt",
-        package: "aventer-mesos",
-        version: MESOS_VERSIONS,
-        url: `${COPY}/rpm.aventer.biz/Ubuntu`,
-        codename: "jammy",
-      },
+      { ...MESOS, url: `${COPY}/rpm.aventer.biz/Ubuntu`, codename: "jammy" },
     ],
   },
   weaveImages: {
@@ -84,27 +79,25 @@ export const NODE_JS_DOWNLOADS: Readonly<Record<string, DownloadRoute>> = {
 };
 
 /**
- * Sources of a package from AVENTER's repositories. We know of no copy of the repository for Debian, whose path has no code name.
+ * Sources of Mesos from AVENTER's repositories. We know of no copy of the repository for Debian, whose path has no code name.
  *
  * Their key expires every two years. So they are all tried again without it, over HTTPS, which then protects them like a download.
  * The copy comes last then, because its owners could change it unnoticed. After a wrong key or signature, machines try no other source.
- *
- * @param version the versions that may be installed, the preferred one first
  */
-export function aventer(name: string, version: string): AptRoute[] {
+function aventer(): AptRoute[] {
   const copy = [`${COPY}/rpm.aventer.biz/Ubuntu`, `${COPY}/www.aventer.biz`] as const;
   const own = [
     ["http://rpm.aventer.biz/Ubuntu", "https://www.aventer.biz"],
     ["http://rpm.aventer.biz/Debian/", "https://www.aventer.biz"],
   ] as const;
-  const route = { kind: "apt", package: name, version } as const;
+
   return [
     ...[copy, ...own].map(([url, site]) => ({
-      ...route,
+      ...MESOS,
       url,
       keyUrl: `${site}/assets/support_aventer.asc`,
       keyFingerprint: AVENTER_KEY,
     })),
-    ...[...own, copy].map(([url]) => ({ ...route, url: url.replace(/^http:/, "https:") })),
+    ...[...own, copy].map(([url]) => ({ ...MESOS, url: url.replace(/^http:/, "https:") })),
   ];
 }

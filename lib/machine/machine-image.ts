@@ -54,31 +54,24 @@ export class MachineImage {
    * @param sshUser the user that logs in by key and may use sudo
    */
   public static fromId(imageId: string, sshUser: string): MachineImage {
-    return new MachineImage(
-      sshUser,
-      (scope) => {
-        validateIdentifier(scope, "image", imageId);
-        return imageId;
-      },
-      false,
-    );
+    const resolve = (scope: Construct) => {
+      validateIdentifier(scope, "image", imageId);
+      return imageId;
+    };
+    return new MachineImage(sshUser, resolve, false);
   }
 
   private constructor(
     /** The user that logs in by key and may use sudo. */
     public readonly sshUser: string,
     private readonly resolve: (scope: Construct) => string,
-    private readonly isKnown = true,
+    /**
+     * Whether we know which versions of programs its machines get.
+     *
+     * @internal
+     */
+    public readonly _isKnown = true,
   ) {}
-
-  /**
-   * Whether we know which versions of programs its machines get.
-   *
-   * @internal
-   */
-  public get _isKnown(): boolean {
-    return this.isKnown;
-  }
 
   /** @internal */
   public _imageId(scope: Construct): string {

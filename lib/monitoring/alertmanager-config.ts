@@ -7,6 +7,7 @@ import {
   type UrlChannel,
 } from "./alert-options";
 import { HEARTBEAT } from "../contracts/monitoring-names";
+import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 
 /** Port at which a mail server speaks TLS from the start, and so offers no STARTTLS. */
 const IMPLICIT_TLS_PORT = 465;
@@ -90,14 +91,8 @@ export function alertmanagerConfig(options: AlertOptions): object {
   };
 }
 
-function mailConfig({
-  to,
-  sender,
-  server,
-  port = DEFAULT_MAIL_PORT,
-  user,
-  requireTls = true,
-}: MailOptions): object {
+function mailConfig(mail: MailOptions): object {
+  const { to, sender, server, port = DEFAULT_MAIL_PORT, user, requireTls = true } = mail;
   return {
     to: to.join(", "),
     from: sender,
@@ -118,4 +113,9 @@ export function channelSecrets(options: AlertOptions): [channel: string, secret:
     ...URL_CHANNELS.map((name) => [name, options[name]] as const),
   ];
   return all.flatMap(([name, secret]) => (secret === undefined ? [] : [[name, secret]]));
+}
+
+/** Lets the agents reach the mail server, if there is one. Security groups know no host names, so any address is allowed. */
+export function openMailPort(cluster: MesosCluster, mail?: Pick<MailOptions, "port">): void {
+  if (mail !== undefined) cluster._allowOutbound(mail.port ?? DEFAULT_MAIL_PORT, "alerts by mail");
 }

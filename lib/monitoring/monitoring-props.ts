@@ -3,8 +3,6 @@ import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { AlertOptions } from "./alert-options";
-import type { MonitoredTask } from "./monitored-task";
-import type { MonitoringChart } from "./monitoring-chart";
 
 /** Options for monitoring, of your own tasks or of Sock Shop. */
 export interface MonitoringOptions {
@@ -102,4 +100,36 @@ export interface MonitoringProps extends MonitoringOptions {
    * @default 600
    */
   readonly startTimeoutSec?: number;
+}
+
+/** A task that `Monitoring` watches. */
+export interface MonitoredTask {
+  /** Name of the task. */
+  readonly taskName: string;
+  /**
+   * Number of replicas that should run.
+   *
+   * @default - its `replicas`, if it is in the same stack; else 1
+   */
+  readonly copies?: number;
+  /**
+   * Whether the task has a fixed address. Its replicas then have another name in DNS.
+   *
+   * @default - its `fixedAddress`, if it is in the same program; else the default of the monitoring's cluster
+   */
+  readonly fixedAddress?: boolean;
+  /**
+   * Port at which each replica serves metrics in the format of Prometheus, at the path `/metrics`.
+   *
+   * @default - none: only the number of running replicas is watched
+   */
+  readonly metricsPort?: number;
+}
+
+/** A chart at the top of the monitoring page. */
+export interface MonitoringChart {
+  /** Title, with the unit: `Orders per minute`. */
+  readonly title: string;
+  /** Query in the language of Prometheus, PromQL. The chart has a line for each of its results. */
+  readonly query: string;
 }

@@ -1,12 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  Annotations,
-  Aspects,
-  dependable,
-  type ITerraformDependable,
-  type TerraformResource,
-  TerraformStack,
-} from "cdktf";
+import { Annotations, Aspects, dependable, type TerraformResource, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
@@ -18,9 +11,8 @@ import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
 import type { AlertOptions } from "./alert-options";
 import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
-import { openMailPort } from "./mail-port";
-import type { MonitoredTask } from "./monitored-task";
-import type { MonitoringProps } from "./monitoring-props";
+import { openMailPort } from "./alertmanager-config";
+import type { MonitoredTask, MonitoringProps } from "./monitoring-props";
 import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "../contracts/monitoring-names";
 import {
   alertsTask,
@@ -32,10 +24,8 @@ import {
   standbyTask,
   watchedOwnTasks,
 } from "./own-tasks";
-import { checkSecrets } from "./secret-checks";
-import { validateAlerts } from "./validate-alerts";
-import { validateCharts } from "./validate-charts";
-import { validatePageRoute } from "./validate-route";
+import { checkSecrets, validateAlerts } from "./validate-alerts";
+import { validateCharts, validatePageRoute } from "./validate-page";
 import { fitSize, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
@@ -122,7 +112,8 @@ export class Monitoring extends Construct {
     if (cluster instanceof MesosCluster) openMailPort(cluster, alerts.mail);
     Launcher.of(cluster).policies.setOrigin(ALERTS_TASK, { place: "alerts of the Monitoring" });
     const started = this.#run("Alerts", { ...alertsTask(alerts, replicas), secretsVersion });
-    startAfter(started, checkSecrets(this, alerts));
+    const resource = started.node.defaultChild as TerraformResource;
+    resource.dependsOn = [...(resource.dependsOn ?? []), dependable(checkSecrets(this, alerts))];
   }
 
   #run(id: string, task: OwnTask): MesosTask {
@@ -161,9 +152,4 @@ function warnOfOtherStacks(scope: Construct, launcher: Launcher): void {
         `name all tasks in 'tasks', with these: ${tasks.join(", ")}`,
     );
   }
-}
-
-function startAfter({ node }: MesosTask, earlier: ITerraformDependable): void {
-  const resource = node.defaultChild as TerraformResource;
-  resource.dependsOn = [...(resource.dependsOn ?? []), dependable(earlier)];
 }

@@ -11,8 +11,7 @@ import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
 import type { AlertOptions } from "./alert-options";
 import { alertmanagerConfig, channelSecrets, NTFY_QUERY } from "./alertmanager-config";
 import { DEFAULT_HISTORY_GIB } from "./history";
-import type { MonitoredTask } from "./monitored-task";
-import type { MonitoringProps } from "./monitoring-props";
+import type { MonitoredTask, MonitoringProps } from "./monitoring-props";
 import {
   AGENT_TASK,
   ALERTMANAGER_PORT,
@@ -23,10 +22,9 @@ import {
   PROMETHEUS_PORT,
   STANDBY_TASK,
 } from "../contracts/monitoring-names";
-import { pageFiles } from "./page-files";
+import { pageFiles, shippedText } from "./shipped-text";
 import { prometheusConfig } from "./scrape-config";
 import { rules } from "./rules/rules";
-import { shippedText } from "./shipped-text";
 import type { WatchedTask } from "./watched-tasks";
 
 /** A task of the monitoring, apart from its cluster. */

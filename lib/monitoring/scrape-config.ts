@@ -1,5 +1,5 @@
 import { TASK_DOMAIN } from "../contracts/task-domain";
-import type { MonitoredTask } from "./monitored-task";
+import type { MonitoredTask } from "./monitoring-props";
 import {
   ALERTMANAGER_PORT,
   ALERTS_TASK,

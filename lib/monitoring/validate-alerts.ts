@@ -1,10 +1,12 @@
-import { Token } from "cdktf";
+import { TerraformLocal, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { TaskSecret, validateTaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
 import { validateWholeNumber } from "../private/whole-number";
-import { type AlertOptions, type MailOptions, URL_CHANNELS } from "./alert-options";
+import { type AlertOptions, channelVariable, type MailOptions, URL_CHANNELS } from "./alert-options";
+import { TerraformData } from "../private/terraform-data";
+import { channelSecrets } from "./alertmanager-config";
 
 const HOST = "[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?";
 const ADDRESS = {
@@ -75,4 +77,26 @@ function validateChannelSecret(scope: Construct, property: string, secret: TaskS
     scope,
     `'${property}' must be a TaskSecret, got something else; use TaskSecret.fromTerraform with an ephemeral variable`,
   );
+}
+
+/**
+ * Creates a resource whose plan fails if a secret from Terraform is missing. Alertmanager reads a URL only when it sends a message, so
+ * you would otherwise find out by the first alert that does not arrive. A destroy needs none of them.
+ */
+export function checkSecrets(scope: Construct, options: AlertOptions): TerraformData {
+  const precondition = channelSecrets(options).flatMap(([channel, { _value: value }]) => {
+    if (value === undefined) return [];
+    const text = `local.${new TerraformLocal(scope, `Secret-${channel}`, value).friendlyUniqueId}`;
+    const [property, form, rule] =
+      channel === "mail"
+        ? ["mail.password", ".", "must not be empty"]
+        : [channel, "^https?://[^ ]+$", "must be a URL that begins with https:// or http://"];
+    return {
+      condition: `\${can(regex("${form}", ${text}))}`,
+      errorMessage: `${scope.node.path}: 'alerts.${property}' ${rule}; set its variable (in the demo shop: TF_VAR_${channelVariable(channel)}).`,
+    };
+  });
+  return new TerraformData(scope, "Secrets", {
+    lifecycle: precondition.length > 0 ? { precondition } : undefined,
+  });
 }

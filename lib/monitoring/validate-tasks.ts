@@ -4,7 +4,7 @@ import { deterministicGzip } from "../machine/cloud-config";
 import { validateTaskName } from "../mesos/workloads/task-properties/text-checks";
 import { shellWord } from "../contracts/shell-word";
 import { validateWholeNumber } from "../private/whole-number";
-import type { MonitoredTask } from "./monitored-task";
+import type { MonitoredTask } from "./monitoring-props";
 import type { OwnTask } from "./own-tasks";
 import { plural } from "../contracts/plural";
 
@@ -38,25 +38,19 @@ export function validateTasks(scope: IConstruct, tasks: readonly MonitoredTask[]
 export function fitSize(scope: IConstruct, task: OwnTask, count: number): OwnTask {
   if (bytesOf(task) <= MOST_BYTES) return task;
   const packed = compressed(task);
-  validateSize(scope, packed, count);
-  return packed;
+  const bytes = bytesOf(packed);
+  if (bytes <= MOST_BYTES) return packed;
+  throw new ValidationError(
+    scope,
+    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${plural(count, "task")}; ` +
+      "watch fewer tasks",
+  );
 }
 
 function compressed(task: OwnTask): OwnTask {
   const { CONFIG = "", ...environment } = task.environment ?? {};
   const script = deterministicGzip(`CONFIG=${shellWord(CONFIG)}\n${task.shellCommand}`).toString("base64");
   return { ...task, environment, shellCommand: `eval "$(echo ${script} | base64 -d | gunzip)"` };
-}
-
-/** Refuses a task that Mesos could not start. */
-export function validateSize(scope: IConstruct, task: OwnTask, count: number): void {
-  const bytes = bytesOf(task);
-  if (bytes <= MOST_BYTES) return;
-  throw new ValidationError(
-    scope,
-    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${plural(count, "task")}; ` +
-      "watch fewer tasks",
-  );
 }
 
 /**

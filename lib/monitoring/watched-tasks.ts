@@ -1,6 +1,6 @@
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
 import type { TaskSettings } from "../mesos/workloads/task-properties/task-rules";
-import type { MonitoredTask } from "./monitored-task";
+import type { MonitoredTask } from "./monitoring-props";
 
 /** A task with all that the rules need to know about it. */
 export interface WatchedTask extends MonitoredTask {

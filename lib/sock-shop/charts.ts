@@ -1,4 +1,4 @@
-import type { MonitoringChart } from "../monitoring/monitoring-chart";
+import type { MonitoringChart } from "../monitoring/monitoring-props";
 
 /** Charts of the shop as customers see it: the front end counts their requests. */
 export const SOCK_SHOP_CHARTS: readonly MonitoringChart[] = [

@@ -1,7 +1,30 @@
 import { HealthCheck, type HealthCheckOptions } from "../mesos/workloads/task-properties/health-check";
 import { TASK_DOMAIN } from "../contracts/task-domain";
 import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
-import type { SockShopService } from "./sock-shop-service";
+import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+
+/** Properties of a task that the shop chooses, not the service. */
+type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread" | "volumes" | "routes";
+
+/** One service of Sock Shop, as its authors built it: what it declares as a task, its image, and facts about it. */
+export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {
+  readonly name: string;
+  /** Full name of the repository on Docker Hub. */
+  readonly repository: string;
+  readonly tag: string;
+  /** SHA-256 of the image's amd64 manifest; `undefined` if we do not know it. */
+  readonly digest?: string;
+  readonly memoryMiB: number;
+  readonly healthCheck: HealthCheck;
+  /** Port with the metric `request_duration_seconds`, at `/metrics`. */
+  readonly metricsPort?: number;
+  /** Whether it has data of its own, which a second replica would not share. */
+  readonly keepsData?: true;
+  /** Folder in which it keeps data of customers. With a volume, that outlives the task. */
+  readonly dataPath?: string;
+  /** Whether a replica runs on every agent, so that its `hostPorts` answer at each of them. */
+  readonly onEveryAgent?: true;
+}
 
 /** Seconds in which failed health checks of a Java service do not count. It needs 51 CPU seconds to start: over 4 minutes on a busy agent. */
 const JAVA_GRACE_SEC = 600;
@@ -26,7 +49,6 @@ const MONGO = {
   args: ["mongod", "--wiredTigerCacheSizeGB=0.25"],
   dataPath: "/data/db",
   memoryMiB: 512,
-  ports: [27017],
   ...database(27017),
 };
 
@@ -56,7 +78,6 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     digest: "7ba74ec9adf88f6625b8d85d3323d1ee5232b39877e1590021ea485cf9457251",
     environment: { MYSQL_ALLOW_EMPTY_PASSWORD: "true", MYSQL_DATABASE: "socksdb" },
     memoryMiB: 512,
-    ports: [3306],
     ...database(3306),
   },
   { name: "carts-db", ...MONGO },
@@ -69,7 +90,6 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     // `dbpath` in its /etc/mongodb.conf. The image has some customers there.
     dataPath: "/data/db-users",
     memoryMiB: 512,
-    ports: [27017],
     ...database(27017),
   },
   {
@@ -79,7 +99,6 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     digest: "1a3f1d22b72656df6e7444e1f0b76ca08602981ebfc72ffc77bd023af0b18055",
     dataPath: "/data",
     memoryMiB: 128,
-    ports: [6379],
     ...database(6379),
   },
   {
@@ -88,7 +107,6 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     tag: "3.6.8",
     digest: "6b0fe7a3a89f29e4ec21b159a8a39590886872c8ba5fb8447b4eb4d42a45617d",
     memoryMiB: 512,
-    ports: [5672],
     ...database(5672),
     healthCheck: HealthCheck.tcp(5672, { graceSec: QUEUE_GRACE_SEC }),
   },
@@ -209,10 +227,7 @@ function host(service: string): string {
 }
 
 /** Settings that all Java services share. */
-function java(
-  options: readonly string[],
-  check: HealthCheckOptions = {},
-): Pick<SockShopService, "command" | "environment" | "memoryMiB" | "ports" | "healthCheck"> {
+function java(options: readonly string[], check: HealthCheckOptions = {}) {
   return {
     command: ["/usr/local/bin/java.sh", "-jar", "/usr/src/app/app.jar", "--port=80", ...options],
     environment: { JAVA_OPTS: JAVA_OPTIONS },
@@ -223,13 +238,35 @@ function java(
 }
 
 /** Settings that the databases and the message queue share. They are healthy if they accept connections. */
-function database(
-  port: number,
-): Pick<SockShopService, "healthCheck" | "keepsData" | "killGraceSec" | "updateStrategy"> {
+function database(port: number) {
   return {
-    keepsData: true,
+    ports: [port],
+    keepsData: true as const,
     healthCheck: HealthCheck.tcp(port),
     killGraceSec: DATABASE_GRACE_SEC,
     updateStrategy: UpdateStrategy.STOP_FIRST,
   };
+}
+
+/** The service that has the sessions, and its volume. */
+export const SESSION_DB = "session-db";
+
+/** `session-db` for a volume. It drops the least recently used sessions in time, because a restart does not free its memory. */
+export function keepingSessions(redis: SockShopService, memoryMiB = redis.memoryMiB): SockShopService {
+  const limit = ["--maxmemory", `${Math.ceil(memoryMiB / 2)}mb`, "--maxmemory-policy", "allkeys-lru"];
+  return { ...redis, args: ["redis-server", "--dir", `${redis.dataPath}`, "--appendonly", "yes", ...limit] };
+}
+
+/**
+ * Name of a service's image. Docker Hub's official images are below `library/`, which is left out if no registry is given,
+ * because Mesos then adds it.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/uri/fetchers/docker.cpp
+ */
+export function imageName(
+  { repository, tag, digest }: SockShopService,
+  { registry, pinDigests }: { readonly registry?: string; readonly pinDigests?: boolean },
+): string {
+  const name = registry === undefined ? repository.replace(/^library\//, "") : `${registry}/${repository}`;
+  return pinDigests === true && digest !== undefined ? `${name}@sha256:${digest}` : `${name}:${tag}`;
 }

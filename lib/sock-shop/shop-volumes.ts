@@ -5,8 +5,7 @@ import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
-import { SOCK_SHOP_SERVICES } from "./services";
-import { SESSION_DB } from "./sessions";
+import { SESSION_DB, SOCK_SHOP_SERVICES } from "./services";
 import type { SockShopServiceOptions } from "./service-options";
 
 /** Names of the services that keep data of customers. Their volumes have the same names. */

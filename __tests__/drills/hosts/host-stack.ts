@@ -2,8 +2,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, TerraformStack } from "cdktf";
 import { HostCluster, type HostClusterProps } from "../../../lib";
 import { readContext } from "../../../lib/app";
-import { shellExports } from "../../../lib/app/shell-outputs";
-import { addOutput } from "../../../lib/app/stack-outputs";
+import { addOutput, shellExports } from "../../../lib/app/stack-outputs";
 import { Variables } from "../../../lib/app/variables/variables";
 
 /** The addresses of plain machines, by role. */

@@ -1,5 +1,5 @@
 /** Stops plans that would lose data because a key was forgotten, for the keys whose defaults `recordSettings` cannot compare. */
-import { Annotations, TerraformStack } from "cdktf";
+import { Annotations, type TerraformStack } from "cdktf";
 import { DEFAULT_HISTORY_GIB } from "../../monitoring/history";
 import type { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
@@ -7,6 +7,7 @@ import type { GroupSettings } from "../settings/context-objects";
 import type { ContextName } from "../settings/schema";
 import { hasMonitoring, type Settings } from "../settings/settings";
 import { KEPT_PREFIX, type SettingsRecord } from "./deployed-settings";
+import { addCheck, keepAttribute } from "../../private/kept-value";
 
 /** A key of cdktf.json without which a deploy loses data. */
 export interface DataKey {
@@ -19,26 +20,6 @@ export interface DataKey {
   readonly loss: string;
   /** A sentence on how to accept that loss. */
   readonly onPurpose: string;
-}
-
-/**
- * Keeps the data of the stack `mesos`.
- *
- * @param record resource that Terraform checks first
- * @param others keys besides `monitoring`
- */
-export function keepClusterData(
-  record: TerraformData,
-  settings: Settings,
-  others: readonly DataKey[],
-  live: SettingsRecord,
-): void {
-  keepData(record, [monitoringKey(settings), ...others], live);
-}
-
-/** Keeps the data of the stack `sock-shop`, which can be deployed alone. */
-export function keepShopData(record: TerraformData, settings: Settings, live: SettingsRecord): void {
-  keepData(record, [monitoringKey(settings), historySizeKey(settings)], live);
 }
 
 /** Monitoring is on with any of four keys, and off on purpose only with `"monitoring": false`. */
@@ -54,7 +35,7 @@ function monitoringKey(settings: Settings): DataKey {
 }
 
 /** Prometheus deletes its oldest data when it gets less room. */
-function historySizeKey(settings: Settings): DataKey {
+export function historySizeKey(settings: Settings): DataKey {
   const { monitoringGiB } = settings;
   return {
     name: "monitoringGiB",
@@ -88,35 +69,34 @@ export function hostsKey(hasHosts: boolean): DataKey {
   };
 }
 
-/** Records keys in the state, and stops a plan without one that the last deploy had. A destroy passes. */
-function keepData(record: TerraformData, keys: readonly DataKey[], live: SettingsRecord): void {
-  for (const key of keys) {
+/**
+ * Records `monitoring` and other keys in the state, and stops a plan without one that the last deploy had. A destroy passes.
+ *
+ * @param record resource that Terraform checks first
+ */
+export function keepData(
+  record: TerraformData,
+  settings: Settings,
+  others: DataKey[],
+  live: SettingsRecord,
+): void {
+  for (const key of [monitoringKey(settings), ...others]) {
     const attribute = `input.${KEPT_PREFIX}${key.name}`;
     record.addOverride(attribute, terraformLiteral(key.text ?? NOTHING));
     if (key.isSet) continue;
-    warnOfRefusal(record, key, live[`${KEPT_PREFIX}${key.name}`]);
-    const { ignoreChanges = [], postcondition = [], ...others } = record.lifecycle ?? {};
+    // `cdktf deploy` can lose the end of Terraform's output, so the synth warns too.
+    const deployed = live[`${KEPT_PREFIX}${key.name}`] ?? NOTHING;
+    if (deployed !== NOTHING)
+      Annotations.of(record.cdktfStack).addWarning(`a deploy will be refused: ${refusal(key, deployed)}`);
+
     const recorded = `try(self.${attribute}, "${NOTHING}")`;
-    const check = {
-      condition: `\${${recorded} == "${NOTHING}"}`,
-      errorMessage: refusal(key, `\${${recorded}}`),
-    };
-    record.lifecycle = {
-      ...others,
-      ignoreChanges: [...ignoreChanges, attribute],
-      postcondition: [...postcondition, check],
-    };
+    keepAttribute(record, attribute, `"${NOTHING}"`);
+    addCheck(record, "postcondition", `${recorded} == "${NOTHING}"`, refusal(key, `\${${recorded}}`));
   }
 }
 
 /** The recorded text of a key that is off. */
 const NOTHING = "none";
-
-/** `cdktf deploy` can lose the end of Terraform's output, so the synth warns too. */
-function warnOfRefusal(record: TerraformData, key: DataKey, deployed = NOTHING): void {
-  if (deployed === NOTHING) return;
-  Annotations.of(TerraformStack.of(record)).addWarning(`a deploy will be refused: ${refusal(key, deployed)}`);
-}
 
 /** The message for a forgotten key, with its deployed value. */
 function refusal({ name, loss, onPurpose }: DataKey, deployed: string): string {

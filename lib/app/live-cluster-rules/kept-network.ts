@@ -5,7 +5,7 @@ import { Annotations, type ITerraformDependable, type TerraformStack, Token } fr
 import { Construct, type IConstruct } from "constructs";
 import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import type { NetworkAttributes } from "../../network/imported-network";
-import { keepAttribute } from "../../private/kept-value";
+import { addCheck, keepAttribute } from "../../private/kept-value";
 import { TerraformData } from "../../private/terraform-data";
 import type { Settings } from "../settings/settings";
 import type { SettingsRecord } from "./deployed-settings";
@@ -101,11 +101,7 @@ export function recordWithoutNetwork(
   record.addOverride("input.existingVpc", "");
   keepAttribute(record, "input.existingVpc", '""');
   const vpcId = 'try(self.input.existingVpc, "")';
-  const check = { condition: `\${${vpcId} == ""}`, errorMessage: forgottenNetwork(`\${${vpcId}}`) };
-  record.lifecycle = {
-    ...record.lifecycle,
-    postcondition: [...(record.lifecycle?.postcondition ?? []), check],
-  };
+  addCheck(record, "postcondition", `${vpcId} == ""`, forgottenNetwork(`\${${vpcId}}`));
   return record;
 }
 

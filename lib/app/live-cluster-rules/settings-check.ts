@@ -2,7 +2,9 @@ import { Annotations, type TerraformResourceLifecycle, type TerraformStack } fro
 import { TerraformData } from "../../private/terraform-data";
 import { type DeployedSettings, SETTINGS_RECORD } from "./deployed-settings";
 import { defaultSettings, type Settings } from "../settings/settings";
-import { type SettingName, SETTING_VARIABLES } from "../settings/schema";
+import { SETTING_NAMES, type SettingName, variableName } from "../settings/schema";
+import { keepValue } from "../../private/kept-value";
+import { machineImageOf } from "../settings/choices";
 
 type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
@@ -17,10 +19,7 @@ const UNCOMPARED: readonly SettingName[] = [
   "clusterMetrics",
   "mastersRunTasks",
 ];
-
-function isCompared(name: SettingName): boolean {
-  return !UNCOMPARED.includes(name);
-}
+const isCompared = (name: SettingName) => !UNCOMPARED.includes(name);
 
 /** The key of a setting in the record. `tls` has one for each of its two defaults, so that a value is only compared with its own. */
 function keyOf(name: SettingName, { onOwnHosts }: Settings): keyof DeployedSettings {
@@ -43,7 +42,7 @@ export function recordSettings(
   live: DeployedSettings,
 ): TerraformData {
   warnOfDefaults(stack, settings, live);
-  const recorded = (Object.keys(SETTING_VARIABLES) as SettingName[]).filter(isCompared);
+  const recorded = SETTING_NAMES.filter(isCompared);
   const defaults = defaultSettings(settings).filter(isCompared);
   return new TerraformData(stack, SETTINGS_RECORD, {
     input: Object.fromEntries(recorded.map((name) => [keyOf(name, settings), settings[name]])),
@@ -51,11 +50,7 @@ export function recordSettings(
       ignoreChanges: defaults.map((name) => `input.${keyOf(name, settings)}`),
       // A record may lack a setting.
       postcondition: defaults.map((name) =>
-        defaultCheck(
-          settings,
-          name,
-          `try(self.input.${keyOf(name, settings)}, var.${SETTING_VARIABLES[name].name})`,
-        ),
+        defaultCheck(settings, name, `try(self.input.${keyOf(name, settings)}, var.${variableName(name)})`),
       ),
     },
   });
@@ -108,7 +103,7 @@ export function compareWithCluster(
         rolesCheck(settings, cluster),
         ...defaults.map((name) => {
           // The output may lack the key, as that of a destroyed cluster does.
-          const value = `try(${deployed[name]}, var.${SETTING_VARIABLES[name].name})`;
+          const value = `try(${deployed[name]}, var.${variableName(name)})`;
           return defaultCheck(settings, name, value, `${cluster}.name == ""`);
         }),
       ],
@@ -133,7 +128,7 @@ function rolesCheck({ mastersRunTasks }: Settings, cluster: string): Check {
 function defaultCheck(settings: Settings, name: SettingName, deployed: string, unless = "false"): Check {
   const text = `\${jsonencode(${deployed})}`;
   return {
-    condition: `\${${unless} || ${deployed} == var.${SETTING_VARIABLES[name].name}}`,
+    condition: `\${${unless} || ${deployed} == var.${variableName(name)}}`,
     errorMessage:
       `${name} is not set, and its default ${JSON.stringify(settings[name])} would replace ` +
       `the deployed value ${text}. ${keepLine(name, text)}`,
@@ -143,4 +138,27 @@ function defaultCheck(settings: Settings, name: SettingName, deployed: string, u
 /** Advice to keep a deployed value by setting it. */
 function keepLine(name: SettingName, value: string): string {
   return `To keep that, add this line to "context" in cdktf.json:\n\n  "${name}": ${value}`;
+}
+
+/**
+ * Stops a plan with another `aws_region`, which would replace the whole cluster. The cluster refuses that too, but the
+ * record of the settings comes before everything else: after a long plan, `cdktf deploy` can lose the error.
+ */
+export function keepRegion(record: TerraformData): void {
+  const refusal = (live: string) =>
+    `The cluster is in ${live}, but aws_region is \${var.aws_region}, and a live cluster cannot move. Set aws_region to ` +
+    `${live} again. For a cluster in another region, use a Terraform workspace or a copy of the project.`;
+  keepValue(record, "awsRegion", "var.aws_region", refusal);
+}
+
+/**
+ * Stops a plan that changes `machineSystem` from Ubuntu to Debian, or back. Their images have different users, and a deploy logs in to
+ * all machines as one user. Another version of the same distribution passes.
+ */
+export function keepSshUser(record: TerraformData, system: string): void {
+  const { sshUser } = machineImageOf(system);
+  const refusal = (live: string) =>
+    `machineSystem is ${system}, whose SSH user is ${sshUser}, but the machines of the cluster have the user ${live}. ` +
+    "A live cluster can move to another version, but not between Ubuntu and Debian. Undo the change, or create a second cluster.";
+  keepValue(record, "sshUser", `"${sshUser}"`, refusal);
 }

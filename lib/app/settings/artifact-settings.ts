@@ -1,14 +1,13 @@
-import { ArtifactSource } from "../../machine/artifact-source";
+import { type AptPackage, ArtifactSource, type DownloadOptions } from "../../machine/artifact-source";
 import type { NodeArtifacts } from "../../mesos/node/node-artifacts";
 import type { NodeOptions } from "../../mesos/node/node-options";
-import { isObject, refusal } from "./context-json";
-import { type Keys, listOf, objectOf, optional } from "./kinds";
+import { isObject, type Keys, listOf, objectOf, optional, refusal } from "./kinds";
 
 /** Sources from which machines install their components, as set in cdktf.json. */
 export type ArtifactSettings = Pick<NodeOptions, "artifacts" | "artifactMirror" | "artifactFolder">;
 
-/** Fields of a source in JSON; missing ones are `undefined`. */
-type Fields = Readonly<Record<string, string>> & { readonly allowUnverified?: boolean };
+/** Fields of a source in JSON. Each kind reads only those that it needs or may have. */
+type Fields = Omit<AptPackage, "packageName"> & DownloadOptions & Record<"package" | "image", string>;
 
 /** A kind of source: its fields in JSON, and the source they describe. */
 interface Kind {
@@ -17,33 +16,25 @@ interface Kind {
   readonly source: (fields: Fields) => ArtifactSource;
 }
 
-const text = (fields: Fields, name: string) => fields[name] as string;
-
 const KINDS: ReadonlyMap<unknown, Kind> = new Map(
   Object.entries<Kind>({
     distribution: {
       needs: ["package"],
       mayHave: [],
-      source: (fields) => ArtifactSource.distribution(text(fields, "package")),
+      source: (fields) => ArtifactSource.distribution(fields.package),
     },
     apt: {
       needs: ["package", "url", "keyUrl", "keyFingerprint"],
       mayHave: ["version"],
-      source: (fields) =>
-        ArtifactSource.apt({
-          packageName: text(fields, "package"),
-          version: fields.version,
-          url: text(fields, "url"),
-          keyUrl: text(fields, "keyUrl"),
-          keyFingerprint: text(fields, "keyFingerprint"),
-        }),
+      source: ({ package: packageName, version, url, keyUrl, keyFingerprint }) =>
+        ArtifactSource.apt({ packageName, version, url, keyUrl, keyFingerprint }),
     },
     download: {
       needs: ["url"],
       mayHave: ["sha256", "allowUnverified"],
-      source: ({ url, ...options }) => ArtifactSource.download(url as string, options),
+      source: ({ url, ...options }) => ArtifactSource.download(url, options),
     },
-    image: { needs: ["image"], mayHave: [], source: (fields) => ArtifactSource.image(text(fields, "image")) },
+    image: { needs: ["image"], mayHave: [], source: (fields) => ArtifactSource.image(fields.image) },
     onImage: { needs: [], mayHave: [], source: () => ArtifactSource.onImage() },
   }),
 );
@@ -62,7 +53,7 @@ function readSource(json: unknown, place: string): ArtifactSource {
       typeof value === (name === "allowUnverified" ? "boolean" : "string"),
   );
   if (!isWhole || !isKnown) throw refusal(place, shape(known), json);
-  return source(fields as Fields);
+  return source(fields as unknown as Fields);
 }
 
 function shape({ needs, mayHave }: Kind): string {

@@ -2,7 +2,6 @@ import type { AgentGroupProps, ScalingGroupProps } from "../../mesos/cluster/aws
 import { OutboundProtocol, type OutboundRule } from "../../mesos/access/firewall/outbound-rule";
 import type { ClusterHost } from "../../mesos/cluster/hosts/cluster-host";
 import type { NetworkAttributes } from "../../network/imported-network";
-import { refusal } from "./context-json";
 import {
   type Keys,
   type Kind,
@@ -12,11 +11,12 @@ import {
   number,
   objectOf,
   optional,
+  refusal,
   TEXT,
   text,
   texts,
-  wholeNumber,
   TRUE_OR_FALSE,
+  wholeNumber,
 } from "./kinds";
 
 /** Groups of agents by their names, as set in cdktf.json. AWS decides how many agents there are in one with `maxCount`. */

@@ -1,6 +1,5 @@
 import { shellWord } from "../../contracts/shell-word";
-import { isObject, refusal } from "./context-json";
-import { type PlainKind, TEXT } from "./kinds";
+import { isObject, type PlainKind, refusal, TEXT } from "./kinds";
 
 /**
  * Writes a value of `cdktf.json` into a command as one word for a shell.

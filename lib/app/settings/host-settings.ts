@@ -1,7 +1,7 @@
 import { nameOf } from "../../mesos/ssh/mesos-host";
 import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import type { HostSettings, JumpHost } from "./context-objects";
-import { OTHER_KEYS, readKey } from "./read-settings";
+import { type Context, OTHER_KEYS, readKey } from "./read-settings";
 import { type ContextName, defaultOf, envName, SCHEMA } from "./schema";
 import type { Settings } from "./settings";
 
@@ -11,10 +11,7 @@ import type { Settings } from "./settings";
  * @param context all keys of `context`
  * @throws Error naming the place, the rule and what was found there, or a setting that makes no sense with it
  */
-export function readHosts(
-  context: Readonly<Record<string, unknown>>,
-  settings: Settings,
-): HostSettings | undefined {
+export function readHosts(context: Context, settings: Settings): HostSettings | undefined {
   const hosts = readKey("hosts", context.hosts);
   if (hosts !== undefined) refuseOthers(context, settings);
   return hosts;
@@ -47,7 +44,7 @@ export function bastionAccess(bastion: JumpHost | undefined): Partial<SshAccess>
 }
 
 /** Refuses what only machines on AWS have, and the numbers of machines, which follow from the hosts. */
-function refuseOthers(context: Readonly<Record<string, unknown>>, settings: Settings): void {
+function refuseOthers(context: Context, settings: Settings): void {
   const given = [...OTHER_KEYS.filter((key) => context[key] !== undefined), ...(settings.given ?? [])];
   const name = (given as ContextName[]).find((key) => SCHEMA[key].excludesHosts);
   if (name === undefined) return;

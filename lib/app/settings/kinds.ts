@@ -1,5 +1,3 @@
-import { isObject, refusal } from "./context-json";
-
 /** A kind of value in `cdktf.json`. */
 export interface Kind<T> {
   /**
@@ -152,4 +150,14 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
 
 function unknownKey(place: string, name: string, known: readonly string[]): Error {
   return new Error(`context.${place} in cdktf.json is not a key of ${name}; there are ${known.join(", ")}`);
+}
+
+/** Whether a value from cdktf.json is an object, and not a list. */
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The error for a value below `context` in cdktf.json that breaks a rule, such as `be a string`. */
+export function refusal(place: string, rule: string, value: unknown): Error {
+  return new Error(`context.${place} in cdktf.json must ${rule}, got ${JSON.stringify(value)}`);
 }

@@ -3,7 +3,7 @@ import type { ArtifactSettings } from "./artifact-settings";
 import type { GroupSettings, HostSettings } from "./context-objects";
 import { readHosts, settingsWithHosts } from "./host-settings";
 import { type NetworkSettings, readNetwork } from "./network-settings";
-import { keyReader, readSettings } from "./read-settings";
+import { type Context, type Environment, keyReader, readSettings } from "./read-settings";
 import type { Settings } from "./settings";
 
 /** Keys without a default, which the stacks get with the settings. */
@@ -15,17 +15,22 @@ const OPTIONAL_KEYS = [
   "registryAuthVersion",
 ] as const;
 
+/** Options of the stack `mesos` besides its settings. */
+export interface MesosStackOptions extends NetworkSettings {
+  readonly groups?: GroupSettings;
+  /** The most that the cluster may cost, in US dollars a month. */
+  readonly monthlyBudget?: number;
+  /** Further destinations to which tasks may connect. */
+  readonly outbound?: OutboundRule[];
+}
+
 /** Settings of the cluster in `context` of cdktf.json and in the environment. */
-export interface ContextSettings extends NetworkSettings {
+export interface ContextSettings extends MesosStackOptions {
   readonly settings: Settings;
   readonly artifacts: ArtifactSettings;
   readonly groups: GroupSettings;
   /** Hosts of the user; without them, the machines are on AWS. */
   readonly hosts?: HostSettings;
-  /** The most that the cluster may cost, in US dollars a month. */
-  readonly monthlyBudget?: number;
-  /** Further destinations to which tasks may connect. */
-  readonly outbound?: OutboundRule[];
 }
 
 /**
@@ -34,10 +39,7 @@ export interface ContextSettings extends NetworkSettings {
  * @param env the environment, which overrides the file
  * @throws Error naming the place, the rule and the value, or keys that do not go together
  */
-export function readContext(
-  env: Readonly<Record<string, string | undefined>>,
-  context: Readonly<Record<string, unknown>>,
-): ContextSettings {
+export function readContext(env: Environment, context: Context): ContextSettings {
   const read = keyReader(env, context);
   const given = readSettings(env, context);
   const hosts = readHosts(context, given);

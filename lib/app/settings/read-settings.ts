@@ -1,20 +1,21 @@
 import { misspeltName } from "../../private/misspelt-key";
-import { checkConstantSettings } from "./constant-settings";
 import {
   type ContextName,
   type ContextValues,
   envName,
   SCHEMA,
-  settingValues,
   SETTING_NAMES,
   SETTING_VARIABLES,
   settingEnvName,
+  settingValues,
 } from "./schema";
 import type { Settings } from "./settings";
 
-/** Environment variables, or keys of `context` in cdktf.json, by name. */
-type Environment = Readonly<Record<string, string | undefined>>;
-type Context = Readonly<Record<string, unknown>>;
+/** Environment variables by name. */
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The keys of `context` in cdktf.json. */
+export type Context = Readonly<Record<string, unknown>>;
 
 const KEYS = Object.keys(SCHEMA) as ContextName[];
 
@@ -113,4 +114,31 @@ function refuseHalfResources({ agentCpus, agentMemoryMiB }: Settings): void {
     `agentCpus and agentMemoryMiB must be given together, got ${agentCpus} and ${agentMemoryMiB}; ` +
       `set both in "context" of cdktf.json, or ${settingEnvName("agentCpus")} and ${settingEnvName("agentMemoryMiB")}`,
   );
+}
+
+/** Keys of `context` in cdktf.json that may only ask for what every cluster has, with the reason. */
+const CONSTANT_SETTINGS = [
+  { key: "defaultsVersion", values: [0, 11], reason: "all clusters have the same defaults" },
+  { key: "fixedAddresses", values: [true], reason: "the shop's services always have fixed addresses" },
+  { key: "shopRoutes", values: [true], reason: "the shop always has a route" },
+  { key: "shopVolumes", values: [true], reason: "the shop's databases always have volumes" },
+];
+
+/**
+ * Checks the keys that have no effect. As with settings, a variable that is not empty overrides the file.
+ *
+ * @throws Error naming the place, the value and the fix, if one asks for another behaviour
+ */
+function checkConstantSettings(env: Environment, context: Context): void {
+  for (const { key, values, reason } of CONSTANT_SETTINGS) {
+    const variable = settingEnvName(key);
+    const refusal = (place: string, value: unknown, fix: string) =>
+      new Error(`${place} must be left out, as ${reason}, got ${JSON.stringify(value)}; ${fix}`);
+    const [text, json] = [env[variable], context[key]];
+    if (text) {
+      if (!values.map(String).includes(text)) throw refusal(variable, text, `run: unset ${variable}`);
+    } else if (json !== undefined && !values.some((value) => value === json)) {
+      throw refusal(`context.${key} in cdktf.json`, json, "delete the line");
+    }
+  }
 }

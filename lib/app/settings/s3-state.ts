@@ -1,5 +1,4 @@
-import { isObject, refusal } from "./context-json";
-import { type Kind, mapOf, number, TEXT, texts, TRUE_OR_FALSE } from "./kinds";
+import { isObject, type Kind, mapOf, number, refusal, TEXT, texts, TRUE_OR_FALSE } from "./kinds";
 
 /** Location of the states in S3, and how Terraform connects to it: the checked `context.state` of cdktf.json. */
 export interface S3State {

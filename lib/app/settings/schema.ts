@@ -11,8 +11,7 @@ import {
   TRUE_OR_FALSE,
   wholeNumber,
 } from "./kinds";
-import { DEFAULT_SYSTEM, MACHINE_SYSTEM } from "./machine-system";
-import { PROTECTION } from "./protection";
+import { DEFAULT_SYSTEM, MACHINE_SYSTEM, PROTECTION } from "./choices";
 import { ALERTS, MONITORING_PAGE } from "./monitoring-settings";
 import { S3_STATE } from "./s3-state";
 
@@ -21,20 +20,31 @@ interface ContextKey<T> {
   /** The kind of value it takes, with its range. What a value means is checked by the construct that gets it. */
   readonly kind: Kind<T> | PlainKind<T>;
   readonly description: string;
-  /** The environment variable `CDKTF_MESOS_<NAME>` overrides the file. Without a name, there is none. */
-  readonly name?: string;
+  /** Whether an environment variable overrides the file. */
+  readonly hasVariable?: true;
   /** Whether it is refused together with `hosts`: only machines on AWS have it, or it follows from the hosts. */
   readonly excludesHosts?: true;
 }
 
-/** A key with a plain value: a setting. It is also a Terraform variable of that name, which refuses other values. */
+/** A key with a plain value: a setting. It is also a Terraform variable, which refuses other values. */
 interface Setting<T> extends ContextKey<T> {
-  readonly name: string;
   readonly kind: PlainKind<T>;
   /** The value if it is set nowhere. An empty text or 0 means none. */
   readonly default: T;
   /** Whether it has no effect without `loadBalancer`. */
   readonly needsLoadBalancer?: true;
+}
+
+function setting<T>(kind: PlainKind<T>, value: T, description: string): Setting<T> {
+  return { kind, default: value, description, hasVariable: true };
+}
+
+function onAws<T>(kind: PlainKind<T>, value: T, description: string): Setting<T> {
+  return { ...setting(kind, value, description), excludesHosts: true };
+}
+
+function ofBalancer(description: string): Setting<string> {
+  return { ...onAws(TEXT, "", description), needsLoadBalancer: true };
 }
 
 /**
@@ -43,198 +53,97 @@ interface Setting<T> extends ContextKey<T> {
  * @see https://github.com/hashicorp/terraform-cdk/blob/v0.21.0/packages/%40cdktf/cli-core/src/lib/synth-stack.ts
  */
 const SETTINGS = {
-  clusterName: {
-    name: "cluster_name",
-    kind: TEXT,
-    default: "sock-shop",
-    description: "Prefix of all names in AWS, and value of the tag cdktf-mesos:cluster",
-  },
-  clusterTags: {
-    name: "cluster_tags",
-    kind: commaList(LIST_FORMS.clusterTags),
-    default: "",
-    description: "Tags of all resources in AWS, like CostCenter=42,Owner=me",
-    excludesHosts: true,
-  },
-  clusterZones: {
-    name: "cluster_zones",
-    kind: commaList(LIST_FORMS.clusterZones),
-    default: "",
-    description: "Two availability zones, like eu-west-1b,eu-west-1c; cannot change on a live cluster",
-    excludesHosts: true,
-  },
-  masterCount: {
-    name: "master_count",
-    kind: COUNT,
-    default: 1,
-    description: "Number of masters: 1, 3 or 5; a live cluster can only go from 1 to 3",
-    excludesHosts: true,
-  },
-  masterType: {
-    name: "master_type",
-    kind: TEXT,
-    default: "t3.small",
-    description: "Instance type of the masters",
-    excludesHosts: true,
-  },
-  mastersRunTasks: {
-    name: "masters_run_tasks",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description:
-      "true makes each master an agent too; agentCount then counts the other agents, and defaults to 0",
-    excludesHosts: true,
-  },
-  agentCount: {
-    name: "agent_count",
-    kind: COUNT,
-    default: 3,
-    description: "Number of agents; may change at any time",
-    excludesHosts: true,
-  },
-  agentType: {
-    name: "agent_type",
-    kind: TEXT,
-    default: "t3.large",
-    description: "Instance type of the agents",
-    excludesHosts: true,
-  },
-  agentCpus: {
-    name: "agent_cpus",
-    kind: COUNT,
-    default: 0,
-    description: "CPUs that each agent offers to tasks; 0 for all CPUs of its type",
-  },
-  agentMemoryMiB: {
-    name: "agent_memory_mib",
-    kind: MEMORY_MIB,
-    default: 0,
-    description: "Memory that each agent offers to tasks, in MiB; 0 to derive it from its type",
-  },
-  protection: {
-    name: "protection",
-    kind: PROTECTION,
-    default: "default",
-    description:
-      "Whether tasks accept only declared connections: off, report or enforce; default means enforce",
-  },
-  copies: {
-    name: "copies",
-    kind: COUNT,
-    default: 1,
-    description: "Number of replicas of each service that keeps no data, on different agents",
-  },
-  monitoring: {
-    name: "monitoring",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true for a page with the state of the services, served by Prometheus",
-  },
-  clusterMetrics: {
-    name: "cluster_metrics",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "The same as monitoring",
-  },
-  machineImage: {
-    name: "machine_image",
-    kind: TEXT,
-    default: "",
-    description: "Id of an image of your own for new machines, based on machineSystem; none for its newest",
-    excludesHosts: true,
-  },
-  machineSystem: {
-    name: "machine_system",
-    kind: MACHINE_SYSTEM,
-    default: DEFAULT_SYSTEM,
-    description: "Operating system of new machines; a live cluster cannot change between Ubuntu and Debian",
-    excludesHosts: true,
-  },
-  tls: {
-    name: "tls",
-    kind: TRUE_OR_FALSE,
-    default: true,
-    description: "TLS between the parts of Mesos, by default only on AWS; a change needs change-passwords",
-  },
-  loadBalancer: {
-    name: "load_balancer",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true for an application load balancer in front of the shop",
-    excludesHosts: true,
-  },
-  domainName: {
-    name: "domain_name",
-    kind: TEXT,
-    default: "",
-    description: "Domain name of the shop, like shop.example.com; needs the load balancer",
-    needsLoadBalancer: true,
-    excludesHosts: true,
-  },
-  hostedZoneId: {
-    name: "hosted_zone_id",
-    kind: TEXT,
-    default: "",
-    description: "Id of the Route 53 zone that gets a record for domain_name",
-    needsLoadBalancer: true,
-    excludesHosts: true,
-  },
-  certificateArn: {
-    name: "certificate_arn",
-    kind: TEXT,
-    default: "",
-    description: "ARN of the ACM certificate for domain_name; the shop is then served over HTTPS",
-    needsLoadBalancer: true,
-    excludesHosts: true,
-  },
-  accessLogBucket: {
-    name: "access_log_bucket",
-    kind: TEXT,
-    default: "",
-    description: "S3 bucket for the access logs of the load balancer",
-    needsLoadBalancer: true,
-    excludesHosts: true,
-  },
-  flowLogDays: {
-    name: "flow_log_days",
-    kind: COUNT,
-    default: 0,
-    description: "Days to keep the network's flow logs in CloudWatch; 0 for no flow logs",
-    excludesHosts: true,
-  },
-  taskLogDays: {
-    name: "task_log_days",
-    kind: COUNT,
-    default: 0,
-    description: "Days to keep the output of tasks in CloudWatch; 0 to keep it on the agents only",
-    excludesHosts: true,
-  },
-  rebootHours: {
-    name: "reboot_hours",
-    kind: TEXT,
-    default: "",
-    description: "Hours in which machines reboot for updates, like 02:00-05:00 Europe/Berlin, or off",
-  },
-  weaveRange: {
-    name: "weave_range",
-    kind: TEXT,
-    default: "10.32.0.0/12",
-    description:
-      "Range of the tasks' addresses, which must not overlap the VPC; cannot change on a live cluster",
-  },
-  forgetCluster: {
-    name: "forget_cluster",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true if the machines are gone for good: destroying sock-shop then connects to none",
-  },
-  allowSameName: {
-    name: "allow_same_name",
-    kind: TRUE_OR_FALSE,
-    default: false,
-    description: "true to create a cluster although another one of its name runs in the region",
-  },
-} satisfies Record<string, Setting<string> | Setting<number> | Setting<boolean>>;
+  clusterName: setting(
+    TEXT,
+    "sock-shop",
+    "Prefix of all names in AWS, and value of the tag cdktf-mesos:cluster",
+  ),
+  clusterTags: onAws(
+    commaList(LIST_FORMS.clusterTags),
+    "",
+    "Tags of all resources in AWS, like CostCenter=42,Owner=me",
+  ),
+  clusterZones: onAws(
+    commaList(LIST_FORMS.clusterZones),
+    "",
+    "Two availability zones, like eu-west-1b,eu-west-1c; cannot change on a live cluster",
+  ),
+  masterCount: onAws(COUNT, 1, "Number of masters: 1, 3 or 5; a live cluster can only go from 1 to 3"),
+  masterType: onAws(TEXT, "t3.small", "Instance type of the masters"),
+  mastersRunTasks: onAws(
+    TRUE_OR_FALSE,
+    false,
+    "true makes each master an agent too; agentCount then counts the other agents, and defaults to 0",
+  ),
+  agentCount: onAws(COUNT, 3, "Number of agents; may change at any time"),
+  agentType: onAws(TEXT, "t3.large", "Instance type of the agents"),
+  agentCpus: setting(COUNT, 0, "CPUs that each agent offers to tasks; 0 for all CPUs of its type"),
+  agentMemoryMiB: setting(
+    MEMORY_MIB,
+    0,
+    "Memory that each agent offers to tasks, in MiB; 0 to derive it from its type",
+  ),
+  protection: setting(
+    PROTECTION,
+    "default",
+    "Whether tasks accept only declared connections: off, report or enforce; default means enforce",
+  ),
+  copies: setting(COUNT, 1, "Number of replicas of each service that keeps no data, on different agents"),
+  monitoring: setting(
+    TRUE_OR_FALSE,
+    false,
+    "true for a page with the state of the services, served by Prometheus",
+  ),
+  clusterMetrics: setting(TRUE_OR_FALSE, false, "The same as monitoring"),
+  machineImage: onAws(
+    TEXT,
+    "",
+    "Id of an image of your own for new machines, based on machineSystem; none for its newest",
+  ),
+  machineSystem: onAws(
+    MACHINE_SYSTEM,
+    DEFAULT_SYSTEM,
+    "Operating system of new machines; a live cluster cannot change between Ubuntu and Debian",
+  ),
+  tls: setting(
+    TRUE_OR_FALSE,
+    true,
+    "TLS between the parts of Mesos, by default only on AWS; a change needs change-passwords",
+  ),
+  loadBalancer: onAws(TRUE_OR_FALSE, false, "true for an application load balancer in front of the shop"),
+  domainName: ofBalancer("Domain name of the shop, like shop.example.com; needs the load balancer"),
+  hostedZoneId: ofBalancer("Id of the Route 53 zone that gets a record for domain_name"),
+  certificateArn: ofBalancer(
+    "ARN of the ACM certificate for domain_name; the shop is then served over HTTPS",
+  ),
+  accessLogBucket: ofBalancer("S3 bucket for the access logs of the load balancer"),
+  flowLogDays: onAws(COUNT, 0, "Days to keep the network's flow logs in CloudWatch; 0 for no flow logs"),
+  taskLogDays: onAws(
+    COUNT,
+    0,
+    "Days to keep the output of tasks in CloudWatch; 0 to keep it on the agents only",
+  ),
+  rebootHours: setting(
+    TEXT,
+    "",
+    "Hours in which machines reboot for updates, like 02:00-05:00 Europe/Berlin, or off",
+  ),
+  weaveRange: setting(
+    TEXT,
+    "10.32.0.0/12",
+    "Range of the tasks' addresses, which must not overlap the VPC; cannot change on a live cluster",
+  ),
+  forgetCluster: setting(
+    TRUE_OR_FALSE,
+    false,
+    "true if the machines are gone for good: destroying sock-shop then connects to none",
+  ),
+  allowSameName: setting(
+    TRUE_OR_FALSE,
+    false,
+    "true to create a cluster although another one of its name runs in the region",
+  ),
+};
 
 /** Name of a setting: its key in `context` of cdktf.json. */
 export type SettingName = keyof typeof SETTINGS;
@@ -245,7 +154,7 @@ type ValueOf<Row extends ContextKey<unknown>> = ReturnType<Row["kind"]["read"]>;
 /** The settings by name. They shape the configuration itself, so they must be known when it is synthesized. */
 export type SettingValues = { readonly [Name in SettingName]: ValueOf<(typeof SETTINGS)[Name]> };
 
-/** The settings that environment variables can override, with the variable of each. */
+/** The rows of the settings. */
 export const SETTING_VARIABLES: { readonly [Name in SettingName]: Setting<SettingValues[Name]> } = SETTINGS;
 
 /** Names of all settings. */
@@ -278,7 +187,7 @@ const OTHERS = {
   outbound: { kind: OUTBOUND, description: "Further destinations that tasks may reach", excludesHosts: true },
   hosts: { kind: HOSTS, description: "Hosts of your own that become the cluster" },
   monthlyBudget: {
-    name: "monthly_budget",
+    hasVariable: true,
     kind: number("a number of US dollars above 0", (value) => value > 0),
     description: "The most that the cluster may cost",
     excludesHosts: true,
@@ -317,13 +226,17 @@ export const SCHEMA: { readonly [Name in ContextName]: ContextKey<ContextValues[
   ...OTHERS,
 };
 
-/** Name of the environment variable that a key is read from; `undefined` if only cdktf.json has it. */
-export function envName(key: ContextName): string | undefined {
-  const { name } = SCHEMA[key];
-  return name && `CDKTF_MESOS_${name.toUpperCase()}`;
+/** Name of a setting's Terraform variable: `agent_count`. */
+export function variableName(key: string): string {
+  return key.replace("MiB", "Mib").replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
 /** Name of the environment variable a setting is read from: `CDKTF_MESOS_AGENT_COUNT`. */
-export function settingEnvName(key: SettingName): string {
-  return envName(key) as string;
+export function settingEnvName(key: string): string {
+  return `CDKTF_MESOS_${variableName(key).toUpperCase()}`;
+}
+
+/** The same for any key; `undefined` if only cdktf.json has it. */
+export function envName(key: ContextName): string | undefined {
+  return SCHEMA[key].hasVariable && settingEnvName(key);
 }

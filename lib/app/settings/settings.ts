@@ -1,6 +1,7 @@
 import type { HostSettings } from "./context-objects";
 import type { MonitoringSettings } from "./monitoring-settings";
 import { defaultOf, SETTING_NAMES, type SettingName, type SettingValues } from "./schema";
+import type { MachineSize } from "../../machine/instance-type";
 
 /** The settings of the demo shop, and which of them the user has set. */
 export interface Settings extends SettingValues, MonitoringSettings {
@@ -33,4 +34,9 @@ export function hasMonitoring({ monitoring, clusterMetrics, alerts, monitoringPa
 /** Name of the machine that holds the volumes of the shop and of its monitoring. */
 export function volumeMachine({ volumeHost, mastersRunTasks }: Settings): string {
   return volumeHost ?? (mastersRunTasks ? "master-1" : "agent-1");
+}
+
+/** CPUs and memory each agent offers to tasks, if the settings give them; otherwise they follow from the instance type. */
+export function agentResources({ agentCpus, agentMemoryMiB }: Settings): MachineSize | undefined {
+  return agentCpus > 0 ? { cpus: agentCpus, memoryMiB: agentMemoryMiB } : undefined;
 }

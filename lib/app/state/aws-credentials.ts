@@ -1,9 +1,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-
-/** Environment variables by name. */
-export type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from "../settings/read-settings";
 
 /** Environment variables that give AWS tools credentials, besides the files in `~/.aws`. */
 const VARIABLES = [

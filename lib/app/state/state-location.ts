@@ -13,12 +13,14 @@ import {
 } from "cdktf";
 import { refuseErroredState } from "../../private/errored-state";
 import { terraformLiteral } from "../../private/terraform-literal";
-import { type Environment, mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
-import { type Backend, keepRecordedBackend } from "../../private/recorded-backend";
-import { readS3State } from "./s3-state";
-import type { S3State } from "../settings/s3-state";
+import { mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
+import { keepRecordedBackend } from "../../private/recorded-backend";
+
+import { S3_STATE, type S3State } from "../settings/s3-state";
 import { hasTerraform, NO_TERRAFORM } from "./terraform-program";
-import { selectedWorkspace, workspaceInS3, workspaceOfLocal, WORKSPACES } from "./workspace";
+import { workspaceInS3, workspaceOfLocal } from "./workspace";
+import { selectedWorkspace, WORKSPACES } from "../../private/local-state";
+import type { Environment } from "../settings/read-settings";
 
 /** Location of the Terraform state of each stack. It never depends on the working directory. */
 export class StateLocation {
@@ -29,7 +31,11 @@ export class StateLocation {
    * @throws Error if the context is not valid
    */
   public static from(directory: string, context: unknown, env: Environment = {}): StateLocation {
-    return new StateLocation(directory, context === undefined ? undefined : readS3State(context), env);
+    return new StateLocation(
+      directory,
+      context === undefined ? undefined : S3_STATE.read(context, "state"),
+      env,
+    );
   }
 
   /** Whether no stack has a state yet. */
@@ -49,20 +55,21 @@ export class StateLocation {
   public store(stack: TerraformStack): void {
     refuseErroredState(stack);
     const folder = stackFolder(stack);
+    const data = this.env.TF_DATA_DIR || undefined;
     // once, and not for each stack
     if (this.isFirst && !hasTerraform(this.env)) Annotations.of(stack).addWarning(NO_TERRAFORM);
     this.isFirst = false;
     if (this.s3 === undefined) {
       const path = this.localPath(folder, stack.node.id);
       new LocalBackend(stack, { path: terraformLiteral(path) });
-      this.keep(folder, { type: "local", config: { path } });
+      keepRecordedBackend(folder, { type: "local", config: { path } }, data);
       return;
     }
     const { options } = this.s3;
     const place = s3Object(this.s3, stack.node.id);
     const defaults = { encrypt: true, use_lockfile: true };
     override(new S3Backend(stack, literal(place)), { ...defaults, ...options });
-    this.keep(folder, { type: "s3", config: { ...place, ...defaults, ...options } });
+    keepRecordedBackend(folder, { type: "s3", config: { ...place, ...defaults, ...options } }, data);
     if (!mayFindCredentials(this.env, options)) Annotations.of(stack).addWarning(NO_CREDENTIALS);
   }
 
@@ -84,10 +91,6 @@ export class StateLocation {
     const file = this.localFile(stack.node.id);
     const traces = [".terraform", WORKSPACES].map((name) => join(stackFolder(stack), name));
     return file === undefined || this.env.TF_DATA_DIR !== undefined || [file, ...traces].some(existsSync);
-  }
-
-  private keep(folder: string, backend: Backend): void {
-    keepRecordedBackend(folder, backend, this.env.TF_DATA_DIR || undefined);
   }
 
   /** Terraform expression, in its own language, for the workspace in which `read` finds the state of another stack. */

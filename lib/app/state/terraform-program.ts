@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import type { Environment } from "./aws-credentials";
+import type { Environment } from "../settings/read-settings";
 
 /** Shown at synth when there is no Terraform: a deploy then ends with nothing but `execvp(3) failed`. */
 export const NO_TERRAFORM =

@@ -1,9 +1,7 @@
 import { isAbsolute, join } from "node:path";
 import { dataFolder, WORKSPACES } from "../../private/local-state";
 import { terraformLiteral } from "../../private/terraform-literal";
-import type { Environment } from "./aws-credentials";
-
-export { selectedWorkspace, WORKSPACES } from "../../private/local-state";
+import type { Environment } from "../settings/read-settings";
 
 const DEFAULT = "default";
 

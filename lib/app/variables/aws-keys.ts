@@ -1,12 +1,4 @@
-import type { TerraformVariableConfig } from "cdktf";
-
-type Validation = NonNullable<TerraformVariableConfig["validation"]>[number];
-
-/** A Terraform variable for an AWS key, and the values it refuses. */
-interface AwsKey {
-  readonly description: string;
-  readonly validation: Validation[];
-}
+import type { TerraformVariableValidationConfig as Validation } from "cdktf";
 
 /** End of the errors for a single key. Without both, the provider finds credentials like every other AWS tool. */
 const TOGETHER = "give both, or neither to use an AWS profile.";
@@ -61,7 +53,7 @@ export const AWS_KEYS = {
       },
     ],
   },
-} as const satisfies Record<string, AwsKey>;
+};
 
 /** Refuses spaces and line ends around a key, for which AWS reports only "signature does not match". */
 function unspaced(name: string): Validation {

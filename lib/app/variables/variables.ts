@@ -1,15 +1,43 @@
 import { Fn, Op, ref, TerraformStack, TerraformVariable, type TerraformVariableConfig, Token } from "cdktf";
 import type { SshAccess } from "../../mesos/ssh/ssh-access";
-import { regionConditions } from "../settings/cluster-zones";
+import { regionConditions } from "../settings/tags-and-zones";
 import { monitoringVariables } from "../settings/monitoring-settings";
 import type { Settings } from "../settings/settings";
-import { SETTING_NAMES, SETTING_VARIABLES, settingEnvName, type SettingName } from "../settings/schema";
+import {
+  SETTING_NAMES,
+  SETTING_VARIABLES,
+  settingEnvName,
+  type SettingName,
+  variableName,
+} from "../settings/schema";
 import { AWS_KEYS } from "./aws-keys";
 import { cidrConditions, networksIn, sshConditions } from "./cidr-conditions";
 import { keyFileConditions } from "./key-file-conditions";
 
+type Validations = TerraformVariableConfig["validation"];
+
 /** Networks that may reach the shop on hosts of your own if `shop_cidrs` is not set. */
 const PRIVATE_NETWORKS = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
+
+/**
+ * AWS accepts only ASCII in the name of a key pair, and Terraform may change other characters when it passes them on.
+ *
+ * @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateKeyPair.html
+ */
+const KEY_NAME = {
+  condition: '${can(regex("^[ -~]{1,255}$", var.aws_key_name))}',
+  errorMessage: "aws_key_name must be the name of a key pair: 1 to 255 printable ASCII characters.",
+};
+
+const ABOUT_KEY = "Path of the private key: absolute, or beginning with ~/";
+const KEY_FILE = keyFileConditions("private_key_file");
+
+const ABOUT_SECRET =
+  "Secret from which all passwords of the cluster are derived; unset: the private key and the cluster's name";
+const LONG_SECRET = {
+  condition: '${var.cluster_secret == "" || length(var.cluster_secret) >= 16}',
+  errorMessage: "cluster_secret must have at least 16 characters; create one with: openssl rand -hex 32.",
+};
 
 /**
  * The Terraform variables of the demo shop. Both stacks declare all of them, because `cdktf deploy mesos sock-shop --var …` passes
@@ -49,38 +77,36 @@ export class Variables {
     this.accessKey = this.awsKey("access_key");
     this.secretKey = this.awsKey("secret_key");
     this.sessionToken = this.awsKey("session_token");
-    this.region = this.declare("aws_region", {
-      type: "string",
-      description: "AWS region",
-      default: "eu-west-1",
-      validation: needsNetworks ? regionConditions(settings.clusterZones) : undefined,
-    }).stringValue;
-    this.keyName = this.keyPairName(settings.onOwnHosts === true);
-    this.privateKeyFile = this.keyFile();
-    this.sshPort = this.wholeNumber("ssh_port", "Port of the SSH server on the machines", 22, 65535);
-    this.sshTimeoutSec = this.seconds(
-      "ssh_timeout_sec",
-      "Seconds to keep trying to log in to a machine",
-      900,
-    );
-    this.taskTimeoutSec = this.seconds("task_timeout_sec", "Seconds a service may take to start", 900);
-    const admin = this.cidrs(
+    const ofZones = needsNetworks ? regionConditions(settings.clusterZones) : undefined;
+    this.region = this.text("aws_region", "AWS region", "eu-west-1", ofZones);
+    const noKey = settings.onOwnHosts ? "none" : undefined;
+    this.keyName = this.text("aws_key_name", "Name of the key pair in AWS", noKey, [KEY_NAME]);
+    this.privateKeyFile = this.text("private_key_file", ABOUT_KEY, undefined, KEY_FILE);
+    this.sshPort = this.number("ssh_port", "Port of the SSH server on the machines", 22, 65535);
+    this.sshTimeoutSec = this.number("ssh_timeout_sec", "Seconds to keep trying to log in to a machine", 900);
+    this.taskTimeoutSec = this.number("task_timeout_sec", "Seconds a service may take to start", 900);
+    const noAdmins = needsNetworks ? undefined : [];
+    this.adminCidrs = this.cidrs(
       "admin_cidrs",
       "Networks that may open SSH connections",
-      needsNetworks ? undefined : [],
+      noAdmins,
       hasBastion,
     );
     const shop = this.cidrs("shop_cidrs", "Networks that may reach the shop; unset: admin_cidrs", []);
-    this.adminCidrs = admin;
-    const others = settings.onOwnHosts === true ? PRIVATE_NETWORKS : admin;
+
+    const others = settings.onOwnHosts === true ? PRIVATE_NETWORKS : this.adminCidrs;
     this.shopCidrs = Token.asList(Fn.conditional(Op.gte(Fn.lengthOf(shop), 1), shop, others));
-    this.clusterSecret = this.clusterSecretText();
-    this.registryAuth = settings.registryAuthVersion === undefined ? undefined : this.registryLogins();
-    this.repair = this.declare("repair", {
-      type: "string",
-      description: "Set any new value to check every service again and repair the broken ones",
-      default: "",
-    }).stringValue;
+    this.clusterSecret = this.secret("cluster_secret", ABOUT_SECRET, [LONG_SECRET]);
+    if (settings.registryAuthVersion !== undefined)
+      this.registryAuth = this.secret(
+        "registry_auth",
+        "Docker's config.json with logins for private registries",
+      );
+    this.repair = this.text(
+      "repair",
+      "Set any new value to check every service again and repair the broken ones",
+      "",
+    );
     for (const key of SETTING_NAMES) this.setting(key, settings[key]);
     for (const name of monitoringVariables(settings)) this.secret(name, "Secret of the monitoring");
   }
@@ -105,15 +131,15 @@ export class Variables {
    * Declares a variable for a secret. `sensitive` hides it in Terraform's output. `ephemeral` keeps it out of plans and
    * states, which contain sensitive values in clear text.
    */
-  private secret(
-    name: string,
-    description: string,
-    validation?: TerraformVariableConfig["validation"],
-  ): TerraformVariable {
+  private secret(name: string, description: string, validation?: Validations): string {
     const config = { type: "string", description, default: "", sensitive: true, validation };
     const variable = this.declare(name, config);
     variable.addOverride("ephemeral", true);
-    return variable;
+    return variable.stringValue;
+  }
+
+  private text(name: string, description: string, value?: string, validation?: Validations): string {
+    return this.declare(name, { type: "string", description, default: value, validation }).stringValue;
   }
 
   private awsKey(name: keyof typeof AWS_KEYS): string {
@@ -122,57 +148,7 @@ export class Variables {
     return `\${var.${name} == "" ? null : var.${name}}`;
   }
 
-  private registryLogins(): string {
-    return this.secret("registry_auth", "Docker's config.json with logins for private registries")
-      .stringValue;
-  }
-
-  private clusterSecretText(): string {
-    return this.secret(
-      "cluster_secret",
-      "Secret from which all passwords of the cluster are derived; unset: the private key and the cluster's name",
-      [
-        {
-          condition: '${var.cluster_secret == "" || length(var.cluster_secret) >= 16}',
-          errorMessage:
-            "cluster_secret must have at least 16 characters; create one with: openssl rand -hex 32.",
-        },
-      ],
-    ).stringValue;
-  }
-
-  /**
-   * AWS accepts only ASCII in the name of a key pair, and Terraform may change other characters when it passes them on.
-   *
-   * @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateKeyPair.html
-   */
-  private keyPairName(isUnused: boolean): string {
-    return this.declare("aws_key_name", {
-      type: "string",
-      default: isUnused ? "none" : undefined,
-      description: "Name of the key pair in AWS",
-      validation: [
-        {
-          condition: '${can(regex("^[ -~]{1,255}$", var.aws_key_name))}',
-          errorMessage: "aws_key_name must be the name of a key pair: 1 to 255 printable ASCII characters.",
-        },
-      ],
-    }).stringValue;
-  }
-
-  private keyFile(): string {
-    return this.declare("private_key_file", {
-      type: "string",
-      description: "Path of the private key: absolute, or beginning with ~/",
-      validation: keyFileConditions("private_key_file"),
-    }).stringValue;
-  }
-
-  private seconds(name: string, description: string, defaultValue: number): number {
-    return this.wholeNumber(name, description, defaultValue, 86400);
-  }
-
-  private wholeNumber(name: string, description: string, defaultValue: number, last: number): number {
+  private number(name: string, description: string, defaultValue: number, last = 86400): number {
     return this.declare(name, {
       type: "number",
       description,
@@ -199,7 +175,7 @@ export class Variables {
 
   /** Declares a setting that is read at synth, so that Terraform refuses another value for it instead of ignoring it. */
   private setting(key: SettingName, value: string | number | boolean): void {
-    const { name, description } = SETTING_VARIABLES[key];
+    const [name, { description }] = [variableName(key), SETTING_VARIABLES[key]];
     this.declare(name, {
       type: typeof value === "boolean" ? "bool" : typeof value,
       description: `${description}; read at synth, from ${key} in cdktf.json or ${settingEnvName(key)}`,

@@ -52,11 +52,11 @@ function kindOf({ traits, upload }: PlannedMount): DataMount["kind"] {
 
 function unsetVariables({ service }: PlannedService, variables: ReadonlyMap<string, VariableUse>): string[] {
   const isMissing = (name = "") => variables.get(name)?.state === "missing";
-  const replaced = Object.keys({ ...service.options.environment, ...service.options.secrets });
+
   return [...membersOf(find(service.tree, "environment"))]
     .filter(([name, { value, template = "" }]) =>
       value === null ? isMissing(name) : value === "" && isMissing(/\$\{?(\w+)/.exec(template)?.[1]),
     )
     .map(([name]) => name)
-    .filter((name) => !replaced.includes(name));
+    .filter((name) => !service.replaces(name));
 }

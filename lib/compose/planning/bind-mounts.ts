@@ -1,7 +1,7 @@
 /** Mounts of paths of this computer, and the basic rules about them. */
 import * as fs from "node:fs";
 import type { MountTraits } from "../../contracts/task-spec";
-import type { Level } from "../reading/findings";
+import type { Level, Topic } from "../reading/findings";
 import { ComposeMount } from "./compose-service-options";
 import type { ComposeService } from "./service";
 
@@ -45,36 +45,16 @@ export interface Verdict {
   readonly level: Level;
   /** Empty if there is nothing to report. */
   readonly text: string;
+  readonly topic?: Topic;
   readonly traits?: MountTraits;
   readonly upload?: PlannedUpload;
   /** The size of an upload that lacks the user's consent. */
   readonly unconfirmedMiB?: number;
 }
 
-/** The folders of a host's system. */
-export const SYSTEM =
-  /^\/(?:(?:dev|proc|sys|run|boot|lib|lib64|usr(?!\/local\/(?!s?bin|lib|share|etc))|bin|sbin|etc|tmp\/\.X11-unix|var\/run|var\/lib\/docker)(?:\/|$)|(?:var|var\/log|var\/lib|home|root)?$)/;
-const CLOCK = /^\/(?:etc\/(?:localtime|timezone)$|usr\/share\/zoneinfo)/;
-
 /** Whether a path is that folder, or lies in it. */
 export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
-}
-
-/** The verdict about the host's clock or Docker's socket, and none about other paths. */
-export function judgeSpecial({ source, target }: Bind): Verdict | undefined {
-  if (CLOCK.test(source))
-    return {
-      kind: ComposeMount.NONE,
-      level: "no effect",
-      text: "is left out; for a time zone, set the variable TZ",
-    };
-  if (/(?:docker|podman|containerd)\.sock$/.test(source) || /docker\.sock$/.test(target))
-    return refusal(
-      `is Docker's socket, and no Docker runs here; skip this service, or if it works without, give it mounts: { ${JSON.stringify(target)}: ComposeMount.NONE }. ` +
-        "For a proxy other than the images of Traefik and nginx-proxy, use the property routes",
-    );
-  return undefined;
 }
 
 /** `nginx.conf` and `Caddyfile`, but not `conf.d`, `example.com` or `.n8n`. */
@@ -103,6 +83,6 @@ export function hasFiles(folder: string): boolean {
 }
 
 /** A verdict that refuses a mount. */
-export function refusal(text: string): Verdict {
-  return { kind: ComposeMount.NONE, level: "refused", text };
+export function refusal(text: string, topic: Topic = "mount"): Verdict {
+  return { kind: ComposeMount.NONE, level: "refused", text, topic };
 }

@@ -54,11 +54,8 @@ export function judgeBinds(
     judge(read, (bind) => {
       if (small.includes(bind)) return { kind: ComposeMount.FILES, level: "decided", text: "is uploaded" };
       if (isLent(service, project) || !isInImage(bind, built, isWithheld)) return undefined;
-      return {
-        kind: ComposeMount.NONE,
-        level: "decided",
-        text: "is left out: the Dockerfile copies it there",
-      };
+      const text = "is left out: the Dockerfile copies it there";
+      return { kind: ComposeMount.NONE, level: "decided", text };
     });
   }
   const kept = new KeptBinds(open(), isWithheld, around.project);
@@ -76,15 +73,11 @@ function judgeAlone(bind: ServiceBind): Verdict | undefined {
 function judgeOfHost(bind: ServiceBind, written: readonly ServiceBind[]): Verdict | undefined {
   if (bind.isOwn || written.some(({ source, given }) => source === bind.source && given !== undefined))
     return undefined;
-  if (
-    !needsContent(
-      bind,
-      written.filter(({ isOwn }) => !isOwn).map(({ source }) => source),
-    )
-  )
-    return undefined;
+  const ofHost = written.filter(({ isOwn }) => !isOwn).map(({ source }) => source);
+  if (!needsContent(bind, ofHost)) return undefined;
   return refusal(
     `is on the host, where agents do not have it; copy it beside the Compose file, or upload it from this computer with ${choiceLine(bind, "UPLOAD")}`,
+    "upload",
   );
 }
 
@@ -128,11 +121,8 @@ function isLent({ name }: ComposeService, project: Project): boolean {
 }
 
 function isInImage(bind: ServiceBind, built: BuiltFiles, isWithheld: (path: string) => boolean): boolean {
-  const {
-    source,
-    target,
-    service: { keys, options },
-  } = bind;
+  const { source, target } = bind;
+  const { keys, options } = bind.service;
   const others = [
     ...(keys.volumes ?? []).map((one) => one.target),
     ...(keys.tmpfs ?? []).map((one) => one.replace(/\/?(?::.*)?$/, "")),

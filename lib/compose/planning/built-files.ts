@@ -6,6 +6,7 @@ import { type BuildStep, readDockerfile } from "../../mesos/workloads/images/doc
 import { statsOf } from "../../private/file-stats";
 import type { Service } from "../reading/model";
 import { type Bind, isWithin } from "./bind-mounts";
+import { buildOptions } from "./images";
 
 /** The files of a built image. If there is no build, or it cannot be read, each answer is no. */
 export class BuiltFiles {
@@ -14,22 +15,20 @@ export class BuiltFiles {
   private readonly rules = new DockerIgnore([]);
 
   constructor(build: Service["build"]) {
-    const { context = "", dockerfile, dockerfile_inline: inline, target, args = {} } = build ?? {};
+    const { context = "", dockerfile, dockerfile_inline: inline } = build ?? {};
     this.context = context;
     if (!context.startsWith("/")) return;
     const first = (names: string[]) =>
       names.map((name) => resolve(context, name)).find((path) => statsOf(path)?.isFile());
     const read = (path?: string) => (path === undefined ? "" : fs.readFileSync(path, "utf8"));
     const file = first(dockerfile === undefined ? ["Dockerfile", "Containerfile"] : [dockerfile]);
-    const buildArgs = Object.fromEntries(
-      Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
-    );
+
     try {
       const rules = read(
         first([`${file ?? "Dockerfile"}.dockerignore`, ".dockerignore", ".containerignore"]),
       );
       this.rules = new DockerIgnore(rules.split(/\r?\n/));
-      this.steps = readDockerfile(inline ?? read(file), { target, buildArgs })?.steps ?? [];
+      this.steps = readDockerfile(inline ?? read(file), buildOptions(build))?.steps ?? [];
     } catch {
       // The plan of the image reports it.
     }

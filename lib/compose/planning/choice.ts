@@ -1,10 +1,9 @@
 /** Chooses the services and keys that are to run, and reports the keys that are not carried out. */
 import type { ComposeServiceOptions } from "./compose-service-options";
 import { FILE } from "../reading/file-keys";
-import { mapServices } from "../reading/files";
 import type { Finding, Findings } from "../reading/findings";
-import { anything, keyOf, type Shape } from "../reading/shapes";
-import { entriesOf, find, membersOf, own, type Path, type Tree, withMember } from "../reading/tree";
+import { anything, type Shape } from "../reading/shapes";
+import { find, mapServices, own, partsOf, type Path, type Tree, withMember } from "../reading/tree";
 
 type Options = Readonly<Record<string, ComposeServiceOptions>>;
 
@@ -53,9 +52,8 @@ function without(tree: Tree, [key = "", ...rest]: readonly string[]): Tree {
 
 /** Reports each key that has no effect or is refused, unless it is switched off or empty. */
 export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE, path: Path = []): void {
-  const parts: [string | number, Tree][] = [...membersOf(tree), ...entriesOf(tree).entries()];
-  for (const [step, part] of parts) {
-    const key = keyOf(shape.keys, String(step));
+  for (const [step, part] of partsOf(tree)) {
+    const key = own(shape.keys, String(step));
     if (`${step} ${typeof part.value === "string" ? part.value : ""}`.includes("TfToken["))
       findings.add(
         "refused",
@@ -65,12 +63,7 @@ export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE,
       );
     if (key?.level === undefined) {
       reportFates(part, findings, key?.shape ?? shape.each ?? anything, [...path, step]);
-    } else if (!isOff(part)) findings.add(key.level, part.at, [...path, step], key.text);
+    } else if (typeof part.value === "object" ? partsOf(part).length > 0 : part.value)
+      findings.add(key.level, part.at, [...path, step], key.text);
   }
-}
-
-function isOff(tree: Tree): boolean {
-  return (
-    !tree.value || (typeof tree.value === "object" && membersOf(tree).size + entriesOf(tree).length === 0)
-  );
 }

@@ -48,7 +48,7 @@ export function withContainer(service: ComposeService, project: string, given: P
   reportCapabilities(service);
   reportSecurityOptions(service);
   if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
-    service.report("refused", ["platform"], "agents are linux/amd64; remove it");
+    service.refuse(["platform"], "agents are linux/amd64; remove it");
   // Under Docker, ports below 1024 need no capability.
   const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || keeps(service, name));
   const capabilities = kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined;
@@ -94,9 +94,8 @@ function reportCapabilities(service: ComposeService): void {
     if (DEFAULT_CAPABILITIES.includes(name) || ADDED.includes(name)) return;
     const path = ["cap_add", index];
     if (DISPENSABLE.includes(name))
-      service.report("warning", path, `a task does not get ${name}; most programs run without it`);
-    else
-      service.report("refused", path, `a task cannot get ${name}; remove it, or run this service elsewhere`);
+      service.warn(path, `a task does not get ${name}; most programs run without it`);
+    else service.refuse(path, `a task cannot get ${name}; remove it, or run this service elsewhere`);
   });
 }
 
@@ -106,10 +105,9 @@ function reportSecurityOptions(service: ComposeService): void {
     const isSeccomp = /^seccomp[:=]/.test(option);
     const fix = isSeccomp ? "get the default filter, or write seccomp=unconfined for none" : "run without it";
     if (PROFILE.test(option))
-      service.report("refused", path, `a profile or label cannot be enforced here; remove it to ${fix}`);
+      service.refuse(path, `a profile or label cannot be enforced here; remove it to ${fix}`);
     else if (!isSeccomp && !/^no-new-privileges(?:[:=]true)?$/.test(option))
-      service.report(
-        "warning",
+      service.warn(
         path,
         "has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges",
       );

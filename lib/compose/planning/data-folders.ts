@@ -52,8 +52,7 @@ function refuseShared(services: readonly PlannedService[]): void {
   for (const { service, key, folder, name } of uses) {
     const other = uses.find((one) => one.folder === folder && one.name !== name && one.name !== folder);
     if (other === undefined) continue;
-    service.report(
-      "refused",
+    service.refuse(
       ["volumes"],
       `its folder has the data of ${other.key}, because of 'dataFolders'; ` +
         `to give it a new one, add ${JSON.stringify(key)}: ${JSON.stringify(`${key}-2`)} there`,

@@ -1,7 +1,7 @@
 /** The variables that a Compose file gives to a service, and their limits. */
 import { VARIABLE_NAME } from "../../mesos/workloads/task-properties/text-checks";
 import { Unreadable } from "../reading/findings";
-import { find, membersOf, own, type Tree } from "../reading/tree";
+import { find, membersOf, type Tree } from "../reading/tree";
 import type { ComposeService } from "./service";
 import { MOST_SECRET_BYTES } from "../../mesos/workloads/task-properties/task-secret";
 
@@ -22,16 +22,15 @@ export interface ServiceVariable {
 
 /** The variables that have a value, except those that the program replaces. It reports those that no task can have. */
 export function variablesOf(service: ComposeService): ServiceVariable[] {
-  const { environment, secrets, plainVariables = [] } = service.options;
+  const { plainVariables = [] } = service.options;
   const all = [...membersOf(find(service.tree, "environment"))];
   if (all.length > MOST_VARIABLES)
-    service.report(
-      "refused",
+    service.refuse(
       ["environment"],
       `must have at most ${MOST_VARIABLES} variables, got ${all.length}; put settings into a file`,
     );
   return all.slice(0, MOST_VARIABLES).flatMap(([name, tree]) => {
-    if (tree.value === null || (own(environment, name) ?? own(secrets, name)) !== undefined) return [];
+    if (tree.value === null || service.replaces(name)) return [];
     const value = tree.value as string;
     const names = [name, wholeVariable(name, tree)];
     const variable = { name, value, tree, isPlain: plainVariables.some((one) => names.includes(one)) };
@@ -68,8 +67,7 @@ export function reportSize(service: ComposeService, secrets: readonly ServiceVar
   });
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   if (bytes <= MOST_SECRET_BYTES) return;
-  service.report(
-    "refused",
+  service.refuse(
     ["environment"],
     `must have at most ${MOST_SECRET_BYTES} bytes of secrets, with about 40 more for each variable, got ${bytes}; ` +
       `put large ones such as ${secrets[sizes.indexOf(Math.max(...sizes))]?.name} into files, or list them in the property plainVariables`,

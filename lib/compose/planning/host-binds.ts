@@ -2,15 +2,14 @@
 import { homedir } from "node:os";
 import { dirname } from "node:path";
 import { statsOf } from "../../private/file-stats";
-import {
-  type Bind,
-  isWithin,
-  judgeSpecial,
-  isMeantAsFile,
-  refusal,
-  SYSTEM,
-  type Verdict,
-} from "./bind-mounts";
+import { type Bind, isWithin, isMeantAsFile, refusal, type Verdict } from "./bind-mounts";
+import { ComposeMount } from "./compose-service-options";
+
+/** The folders of a host's system. */
+const SYSTEM =
+  /^\/(?:(?:dev|proc|sys|run|boot|lib|lib64|usr(?!\/local\/(?!s?bin|lib|share|etc))|bin|sbin|etc|tmp\/\.X11-unix|var\/run|var\/lib\/docker)(?:\/|$)|(?:var|var\/log|var\/lib|home|root)?$)/;
+
+const CLOCK = /^\/(?:etc\/(?:localtime|timezone)$|usr\/share\/zoneinfo)/;
 
 /** Applications make folders of their own here, like `/etc/pihole`. */
 const OF_APPLICATIONS = /^\/(?:etc|usr\/(?:share|local\/(?:etc|share)))\/([^/]+)/;
@@ -52,4 +51,20 @@ export function needsContent(bind: Bind, written: readonly string[]): boolean {
   const parent = dirname(source);
   const isCommon = parent === homedir() || dirname(parent) === "/";
   return isReadOnly && !written.some((path) => isWithin(path, isCommon ? source : parent));
+}
+
+/** The verdict about the host's clock or Docker's socket, and none about other paths. */
+function judgeSpecial({ source, target }: Bind): Verdict | undefined {
+  if (CLOCK.test(source))
+    return {
+      kind: ComposeMount.NONE,
+      level: "no effect",
+      text: "is left out; for a time zone, set the variable TZ",
+    };
+  if (/(?:docker|podman|containerd)\.sock$/.test(source) || /docker\.sock$/.test(target))
+    return refusal(
+      `is Docker's socket, and no Docker runs here; skip this service, or if it works without, give it mounts: { ${JSON.stringify(target)}: ComposeMount.NONE }. ` +
+        "For a proxy other than the images of Traefik and nginx-proxy, use the property routes",
+    );
+  return undefined;
 }

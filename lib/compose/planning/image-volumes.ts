@@ -20,9 +20,11 @@ import {
 } from "../../mesos/workloads/image-volumes/volume-contents";
 import type { IVolume } from "../../mesos/workloads/volumes/volume";
 import { ComposeMount } from "./compose-service-options";
-import type { ImageUses } from "./image-uses";
-import type { PlannedMount } from "./mounts";
+import { borrowedMounts, type PlannedMount } from "./mounts";
 import type { ComposeService, Properties } from "./service";
+import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
+import { lookUpImages } from "../../mesos/workloads/images/lookup/image-sources";
+import { dockerfileOf, type ServiceImages } from "./images";
 
 /** Where a service keeps the volumes of its image. */
 export interface PlannedImageVolumes {
@@ -42,6 +44,7 @@ export interface PlannedImageVolumes {
 export interface MountedService {
   readonly service: ComposeService;
   readonly isJob: boolean;
+  /** The properties that the file sets. */
   readonly properties: Properties;
   readonly mounts: readonly PlannedMount[];
   readonly imageVolumes?: PlannedImageVolumes;
@@ -60,20 +63,17 @@ export function withImageVolumes<Planned extends MountedService>(
   uses: ImageUses,
   source: VolumeSource,
 ): Planned[] {
-  const byName = new Map(services.map((one) => [one.service.name, one]));
-  const lenders = new Set(services.flatMap((one) => lendersOf(one).map(([name]) => name)));
+  const entries = services.flatMap(({ service }) => service.keys.volumes_from ?? []);
+  const lenders = new Set(entries.map((entry) => entry.split(":")[0]));
   const done = new Map<Planned, { result: Planned; lent: PlannedMount[] }>();
   const plan = (planned: Planned): { result: Planned; lent: PlannedMount[] } => {
     const known = done.get(planned);
     if (known !== undefined) return known;
     // A circle is refused with the order of the services.
     done.set(planned, { result: planned, lent: [] });
-    const offered = lendersOf(planned).flatMap(([name = "", access]) => {
-      const other = byName.get(name);
-      return (other ? plan(other).lent : []).map((mount) =>
-        access === "ro" ? { ...mount, isReadOnly: true } : mount,
-      );
-    });
+    const offered = borrowedMounts(planned.service, (name) =>
+      services.filter((one) => one.service.name === name).flatMap((one) => plan(one).lent),
+    );
     const taken = takenPaths(planned);
     const borrowed = [...new Map(offered.map((one) => [one.path, one])).values()].filter(
       ({ path }) => !taken.has(path),
@@ -105,10 +105,6 @@ function useOf(planned: MountedService, uses: ImageUses): ImageUse {
   return withUndeclaredData({ ...uses(service), isJob }, [...takenPaths(planned)], servesHttps);
 }
 
-function lendersOf({ service }: MountedService): string[][] {
-  return (service.keys.volumes_from ?? []).map((entry) => entry.split(":"));
-}
-
 function planOwn(
   planned: MountedService,
   use: ImageUse,
@@ -127,17 +123,12 @@ function planOwn(
     return undefined;
   }
   // The services of `volumes_from` share the mount around such a path, so its data stays there.
-  const shares = lends || lendersOf(planned).length > 0;
+  const shares = lends || Boolean(service.keys.volumes_from?.length);
   const paths = shares ? outside : open;
   if (unread !== undefined && lends)
-    service.report(
-      "warning",
-      [],
-      `${notRead(unread)}, so volumes_from does not share it; list its path in volumes`,
-    );
+    service.warn([], `${notRead(unread)}, so volumes_from does not share it; list its path in volumes`);
   else if (unread !== undefined && !wish)
-    service.report(
-      "warning",
+    service.warn(
       [],
       `${notRead(unread)}. Any data there is kept, so the service runs on the volume's agent and stops before updates. ` +
         "In your program, set keepImageVolumes to true to confirm that, or to false if the image has no such data",
@@ -167,7 +158,7 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
   const { service, isJob } = planned;
   const reason = becauseOf(obstacle);
   if (service.options.keepImageVolumes)
-    return service.report("refused", [], `keepImageVolumes cannot be true, ${reason}`);
+    return service.refuse([], `keepImageVolumes cannot be true, ${reason}`);
   const { unread } = use.configuration;
   const taken = takenPaths(planned);
   const open = knownVolumes(use).filter(
@@ -175,16 +166,14 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
   );
   const subject = `the image's VOLUME ${open.join(", ")}`;
   if (open.some((path) => !isCache(use, path)))
-    service.report(
-      "refused",
+    service.refuse(
       [],
       `${subject} would lose its data ${isJob ? "after each run" : "at each restart"}, ${reason}`,
     );
   else if (open.length > 0)
     service.report("decided", [], `Redis counts as a cache that starts empty, because ${obstacle.cause}`);
   else if (unread !== undefined)
-    service.report(
-      "warning",
+    service.warn(
       [],
       `${notRead(unread)}. One that the file does not mount fails ${isJob ? "each run" : "the deploy"}, ${reason}`,
     );
@@ -237,4 +226,25 @@ export function takenPaths(planned: MountedService): Set<string> {
     ...Object.keys(files),
     ...leftOut(planned),
   ]);
+}
+
+/** Gives the image of a service, with its configuration. */
+export type ImageUses = (service: ComposeService) => ImageUse;
+
+/** Looks up the images of all services at once, and the base images of those with `build`. */
+export function imageUses(
+  services: readonly ComposeService[],
+  images: ServiceImages,
+  catalog: ImageCatalog,
+): ImageUses {
+  const sources = new Map(
+    services.map((service) => {
+      const builder = images.builderOf(service);
+      // A service without an image is refused, and needs no warning.
+      const name = service.keys.image || "scratch";
+      return [service, service.options.image ?? (builder ? dockerfileOf(builder) : name)];
+    }),
+  );
+  const imageOf = lookUpImages([...sources.values()], catalog);
+  return (service) => ({ ...imageOf(sources.get(service)), words: service.words });
 }

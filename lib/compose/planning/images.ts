@@ -1,13 +1,14 @@
-import { readFileSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join, relative, resolve } from "node:path";
 import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { TaskImage } from "../../mesos/workloads/images/task-image";
 import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../contracts/text-file";
-import { find, membersOf } from "../reading/tree";
-import { unnamedIn } from "./compose-files";
+import { find, membersOf, type Tree } from "../reading/tree";
 import { hasPassword, isSecretName } from "../../private/passwords";
 import type { ComposeService } from "./service";
+import type { Build } from "../reading/model";
+import type { ReadProject } from "../reading/project";
 
 /** The images of an application's services. Those with the same `build` share one. */
 export class ServiceImages {
@@ -36,11 +37,10 @@ export class ServiceImages {
     const builder = this.builderOf(service);
     const image = builder === undefined ? (service.options.image ?? service.keys.image) : this.build(builder);
     if (builder === undefined && !image && !service.isRefused("image") && !service.isRefused("build"))
-      service.report("refused", [], "has neither image nor build; add one");
+      service.refuse([], "has neither image nor build; add one");
     const isLocal = ["never", "build"].includes(String(find(service.tree, "pull_policy")?.value));
     if (builder === undefined && service.keys.image && isLocal)
-      service.report(
-        "warning",
+      service.warn(
         ["pull_policy"],
         "agents do not have the images of your computer, so they pull this one; push it to a registry, or add build",
       );
@@ -48,19 +48,13 @@ export class ServiceImages {
   }
 
   private build(service: ComposeService): string | undefined {
-    const { context = "", dockerfile, dockerfile_inline, target, args = {} } = service.keys.build ?? {};
+    const { context = "", dockerfile, dockerfile_inline, target } = service.keys.build ?? {};
     if (!context.startsWith("/")) {
-      service.report(
-        "refused",
-        ["build", "context"],
-        "must be a folder on this computer; clone it, and give its path",
-      );
+      service.refuse(["build", "context"], "must be a folder on this computer; clone it, and give its path");
       return undefined;
     }
     reportSecretArguments(service);
-    const given = Object.entries(args).flatMap(([name, value]) =>
-      value === null ? [] : [[name, value] as const],
-    );
+
     // The project's packages and its output are no part of an application that lies around it.
     const exclude = [this.project, ...unnamedIn(dockerfileText(service), this.composeFiles)]
       .map((path) => relative(context, path))
@@ -70,7 +64,7 @@ export class ServiceImages {
       dockerfile,
       dockerfileText: dockerfile_inline,
       target: target || undefined,
-      buildArgs: Object.fromEntries(given),
+      buildArgs: buildOptions(service.keys.build).buildArgs,
       exclude,
     };
     const key = JSON.stringify([context, options]);
@@ -96,14 +90,17 @@ export function untagged(image: string): string {
   return image.replace(/:latest$/, "");
 }
 
-/** The Dockerfile of a service with `build`. It is empty if it cannot be read, which the check of the image reports. */
+/** The Dockerfile of a service with `build`.  */
 export function dockerfileText({ keys }: ComposeService): string {
   const { context = "", dockerfile, dockerfile_inline: inline } = keys.build ?? {};
-  const files = (dockerfile ? [dockerfile] : ["Dockerfile", "Containerfile"]).map((name) =>
-    resolve(context, name),
-  );
+  const names = dockerfile ? [dockerfile] : ["Dockerfile", "Containerfile"];
+  return inline ?? readableText(names.map((name) => resolve(context, name)));
+}
+
+/** The text of the first of these files that exists. It is empty if that cannot be read, which another check reports. */
+export function readableText(files: readonly string[]): string {
   try {
-    return inline ?? decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""));
+    return decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""));
   } catch {
     return "";
   }
@@ -111,10 +108,8 @@ export function dockerfileText({ keys }: ComposeService): string {
 
 /** The result of a service's Dockerfile. The check of the image reports a Dockerfile that cannot be read. */
 export function dockerfileOf(service: ComposeService): DockerfileImage | undefined {
-  const { target, args = {} } = service.keys.build ?? {};
-  const given = Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
   try {
-    return readDockerfile(dockerfileText(service), { target, buildArgs: Object.fromEntries(given) });
+    return readDockerfile(dockerfileText(service), buildOptions(service.keys.build));
   } catch {
     return undefined;
   }
@@ -123,10 +118,34 @@ export function dockerfileOf(service: ComposeService): DockerfileImage | undefin
 function reportSecretArguments(service: ComposeService): void {
   for (const [name, { value, variables = [] }] of membersOf(find(service.tree, "build", "args"))) {
     if (value && ([name, ...variables].some(isSecretName) || hasPassword(String(value))))
-      service.report(
-        "warning",
+      service.warn(
         ["build", "args", name],
         "looks like a password, and the image keeps it; give it to the task in environment",
       );
   }
+}
+
+/** The stage of a build, and those of its arguments that have a value. */
+export function buildOptions({ target, args = {} }: Partial<Build> = {}) {
+  const given = Object.entries(args).filter((one): one is [string, string] => one[1] !== null);
+  return { target, buildArgs: Object.fromEntries(given) };
+}
+
+/** Also those for other environments, like `compose.dev.yaml`. */
+const USUAL_NAME = /^(?:docker-)?compose(?:[.-].+)?\.ya?ml$/;
+
+/** The paths of the files that were read, with those of `include` and `extends`, and of the others with a usual name beside them. */
+export function composeFilesOf({ files, folder, tree }: ReadProject): string[] {
+  const inside = (one?: Tree): Tree[] => [...membersOf(one).values()];
+  const keys = inside(find(tree, "services")).flatMap(inside);
+  const usual = readdirSync(folder).filter((name) => USUAL_NAME.test(name));
+  return [
+    ...new Set([...files, ...keys.map(({ at }) => at.file), ...usual.map((name) => join(folder, name))]),
+  ];
+}
+
+/** The files that a Dockerfile does not ask for by name. */
+function unnamedIn(dockerfile: string, files: readonly string[]): string[] {
+  const instructions = dockerfile.replace(/^[ \t]*#.*/gm, "");
+  return files.filter((file) => !instructions.includes(basename(file)));
 }

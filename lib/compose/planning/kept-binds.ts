@@ -20,9 +20,6 @@ import { ComposeMount } from "./compose-service-options";
 /** A larger source needs the user's consent. */
 export const LARGE_MIB = 100;
 
-/** Marks the refusal of such a source. Only a project can lift it, so `compose` and `new` show it as a warning. */
-export const NEEDS_CONSENT = `and more than ${LARGE_MIB} MiB need your consent`;
-
 /** The names that do not follow the image are in the task's definition, and in one argument of a command. */
 const MOST_EXCEPTIONS = 400;
 
@@ -64,30 +61,26 @@ export class KeptBinds {
       same.some(({ given }) => given === choice),
     );
     const kept = { kind: ComposeMount.VOLUME, traits: this.traitsOf(bind, built) };
+    const empty = (level: Verdict["level"], text: string) => ({ ...kept, level, text });
     if (isDeclined && !isConfirmed)
-      return {
-        ...kept,
-        level: "decided",
-        text: bind.given ? "" : "is in the volume, as another mount keeps data there",
-      };
+      return empty("decided", bind.given ? "" : "is in the volume, as another mount keeps data there");
     if (bind.source !== this.project && this.isWithheld(bind.source))
-      return {
-        ...kept,
-        level: "warning",
-        text: `may give access to your code or your cluster, so an empty folder takes its place; if the task must have it, write ${choiceLine(bind, "FILES")}`,
-      };
+      return empty(
+        "warning",
+        `may give access to your code or your cluster, so an empty folder takes its place; if the task must have it, write ${choiceLine(bind, "FILES")}`,
+      );
     if (!bind.isOwn && !this.binds.some((one) => one.given === ComposeMount.UPLOAD && contains(one, bind)))
-      return {
-        ...kept,
-        level: "warning",
-        text: `is on the host, so a folder in the volume takes its place, and starts empty; to upload it from this computer, write ${choiceLine(bind, "UPLOAD")}`,
-      };
+      return empty(
+        "warning",
+        `is on the host, so a folder in the volume takes its place, and starts empty; to upload it from this computer, write ${choiceLine(bind, "UPLOAD")}`,
+      );
     try {
       const upload = this.uploads.get(bind.folder) ?? this.planUpload(bind);
       const mib = Math.ceil(upload.files.reduce((sum, { size }) => sum + size, 0) / 2 ** 20);
       if (mib <= LARGE_MIB || isConfirmed) return { ...kept, upload, ...describe(bind, upload, kept.traits) };
-      if (bind !== same[0]) return { ...kept, level: "decided", text: "" };
-      return { ...kept, level: "refused", text: askForConsent(bind, upload, mib), unconfirmedMiB: mib };
+      if (bind !== same[0]) return empty("decided", "");
+      const text = askForConsent(bind, upload, mib);
+      return { ...kept, level: "refused", text, topic: "consent", unconfirmedMiB: mib };
     } catch (error) {
       return refusal(
         `${(error as Error).message}; to start without them, write ${choiceLine(bind, "VOLUME")}`,
@@ -175,7 +168,7 @@ function askForConsent(bind: ServiceBind, { files }: PlannedUpload, mib: number)
   }
   const [largest] = [...sizes].find(([, size]) => size > mib / 2) ?? [];
   return [
-    `has ${mib} MiB, ${NEEDS_CONSENT}`,
+    `has ${mib} MiB, and more than ${LARGE_MIB} MiB need your consent`,
     `to upload it, write ${choiceLine(bind, "UPLOAD")}`,
     files[0]?.path === ""
       ? "to run without it, write ComposeMount.NONE there"

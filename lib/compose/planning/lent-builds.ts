@@ -1,9 +1,8 @@
 /** Images that one service builds for another, where `ServiceImages` cannot share them. */
-import { mapServices } from "../reading/files";
 import type { Findings } from "../reading/findings";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
-import { find, membersOf, own, withMember } from "../reading/tree";
+import { find, mapServices, membersOf, own, withMember } from "../reading/tree";
 import { builds, dockerfileOf, implicitNames, untagged } from "./images";
 import type { PlanOptions } from "./plan";
 import { mostReplicasOf } from "./resources";
@@ -23,8 +22,7 @@ export function withLentBuilds(read: ReadProject, options: PlanOptions, findings
     if (!image || build) return keys;
     const inactive = read.inactive.find((one) => implicitNames(one, project).includes(untagged(image)));
     if (inactive !== undefined)
-      service.report(
-        "warning",
+      service.warn(
         ["image"],
         `the profile of ${inactive} is not active, so its image is looked for in a registry; replace this key with the build of ${inactive}`,
       );
@@ -44,8 +42,7 @@ function reportBuiltBase(service: ComposeService, all: readonly ComposeService[]
   const base = dockerfileOf(service)?.base ?? "";
   const other = all.find((one) => one !== service && builds(one, base, project));
   if (other !== undefined)
-    service.report(
-      "warning",
+    service.warn(
       ["build"],
       `its FROM does not get the build of ${other.name}, so it fails or takes an older image; ` +
         "make both stages of one Dockerfile, and choose them with build.target",

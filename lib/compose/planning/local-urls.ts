@@ -1,6 +1,5 @@
 /** Warns of variables that suit only a developer's computer. */
-import { own } from "../reading/tree";
-import type { ComposeService } from "./service";
+import type { ComposeService, Properties } from "./service";
 
 const LOCAL_URL = /^(?:http|ws)(s?):\/\/(?:localhost|127\.0\.0\.1)(?::(\d{1,5}))?(?:\/|$)/;
 
@@ -19,15 +18,6 @@ export function hostIn(text: string): string {
   return authority.slice(authority.lastIndexOf("@") + 1).replace(/(?<!:):\d+$/, "");
 }
 
-/** The variables of a service that have a value, and that the program does not replace. */
-export function variablesOf({ keys, options }: ComposeService): [name: string, value: string][] {
-  return Object.entries(keys.environment ?? {}).flatMap<[string, string]>(([name, value]) =>
-    value && (own(options.environment, name) ?? own(options.secrets, name)) === undefined
-      ? [[name, value]]
-      : [],
-  );
-}
-
 /**
  * Warns of variables like `APP_URL=http://localhost:8080`, with a port that the file publishes, and like `ALLOWED_HOSTS=localhost`.
  * Such applications start, and then send browsers to the wrong computer or refuse them.
@@ -36,8 +26,8 @@ export function reportLocalUrls(services: readonly ComposeService[]): void {
   const published = new Set(services.flatMap(({ keys }) => keys.ports ?? []).map((port) => port.published));
   const inner = new Set(["0.0.0.0", "host.docker.internal", ...services.map(({ name }) => name)]);
   for (const service of services) {
-    for (const [name, value] of variablesOf(service)) {
-      const warn = (text: string) => service.report("warning", ["environment", name], text);
+    for (const [name, value] of service.variables) {
+      const warn = (text: string) => service.warn(["environment", name], text);
       const [url, secure, port = secure ? "443" : "80"] = LOCAL_URL.exec(value) ?? [];
       const hosts = SITE_NAMES.test(name) ? (value.match(/[^\s,;"'[\]]+/g) ?? []).map(hostIn) : [];
       if (url && published.has(port))
@@ -49,5 +39,31 @@ export function reportLocalUrls(services: readonly ComposeService[]): void {
           "names only your own computer, so the service may refuse browsers; set it to the name or address of your site, in the file or with the property environment",
         );
     }
+  }
+}
+
+/** Variables that name a mail server. */
+const MAIL_SERVER = /smtp.{0,20}(?:host|server|url|uri|addr)|mail.{0,10}(?:host|server|dsn|url)/i;
+
+/** Warns of mail servers outside the application, which a cluster on AWS does not reach by default. */
+export function reportMailServers(
+  services: readonly { service: ComposeService; properties: Properties }[],
+): void {
+  const inner = new Set(["0.0.0.0", ...services.flatMap(({ properties }) => properties.aliases ?? [])]);
+  const isOutside = (host: string) => host.includes(".") && !isLoopback(host) && !inner.has(host);
+  for (const { service } of services) {
+    const [mail] =
+      service.variables.find(
+        ([name, value]) =>
+          MAIL_SERVER.test(name) &&
+          !/user|pass/i.test(name) &&
+          !/^https?:/.test(value) &&
+          isOutside(hostIn(value)),
+      ) ?? [];
+    if (mail !== undefined)
+      service.warn(
+        ["environment", mail],
+        "on AWS, tasks reach only the ports 80 and 443 outside; to send mail, add its port to the cluster's property outbound",
+      );
   }
 }

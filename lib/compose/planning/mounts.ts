@@ -6,7 +6,7 @@ import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
 import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../mesos/workloads/task-definitions/mount-info";
 import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
-import { pathFrom } from "../reading/findings";
+import { type Level, pathFrom, type Topic } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
 import { isWithin, type ServiceBind, type Verdict } from "./bind-mounts";
@@ -69,13 +69,9 @@ export class ServiceMounts {
     if (known !== undefined) return known;
     // A circle is refused with the order of the services.
     this.planned.set(service, []);
-    const borrowed = (service.keys.volumes_from ?? []).flatMap((entry) => {
-      const [name, access] = entry.split(":");
-      const other = this.services.find((one) => one.name === name);
-      return (other ? this.of(other) : []).map((mount) =>
-        access === "ro" ? { ...mount, isReadOnly: true } : mount,
-      );
-    });
+    const borrowed = borrowedMounts(service, (name) =>
+      this.services.filter((one) => one.name === name).flatMap((one) => this.of(one)),
+    );
     const mounts = [
       ...this.bridges(service),
       ...borrowed,
@@ -112,20 +108,17 @@ export class ServiceMounts {
 
   private plan(service: ComposeService, mount: Mount, index: number): PlannedMount | undefined {
     const { type, target: path, read_only: isReadOnly = false } = mount;
-    const report: Report = ({ level, text }) => service.report(level, ["volumes", index], text);
+    const report: Report = (level, text, topic) => service.report(level, ["volumes", index], text, topic);
     if (choiceOf(service, path) === ComposeMount.NONE || type === "tmpfs") return undefined;
     if (type === "volume") return this.volume(service, mount, report);
     const bind = this.binds.get(mount);
     const verdict = bind && this.verdicts.get(bind);
     if (bind === undefined || verdict === undefined) {
-      report({
-        level: "refused",
-        text: "must be a volume, a tmpfs, or a bind with a source; use one of them",
-      });
+      report("refused", "must be a volume, a tmpfs, or a bind with a source; use one of them");
       return undefined;
     }
     const { kind, text, traits, upload, unconfirmedMiB } = verdict;
-    if (text !== "") report({ ...verdict, text: `${bind.name} ${text}` });
+    if (text !== "") report(verdict.level, `${bind.name} ${text}`, verdict.topic);
     if (kind === ComposeMount.NONE) return undefined;
     const source = kind === ComposeMount.FILES ? bind.source : bind.folder;
     return { kind, path, source, isReadOnly, traits, upload, unconfirmedMiB };
@@ -142,10 +135,10 @@ export class ServiceMounts {
       ...(name && this.mustExist(name) && { must_exist: true }),
     };
     if (traits.must_exist)
-      report({
-        level: "warning",
-        text: `the volume ${name} is external, so the service starts only if the cluster has its data; to let it start empty, write ${choiceLine({ service, target: path }, "VOLUME")}`,
-      });
+      report(
+        "warning",
+        `the volume ${name} is external, so the service starts only if the cluster has its data; to let it start empty, write ${choiceLine({ service, target: path }, "VOLUME")}`,
+      );
     return Object.keys(traits).length === 0 ? planned : { ...planned, traits };
   }
 
@@ -171,10 +164,10 @@ export class ServiceMounts {
     let declared = own(this.project.volumes, name);
     // Docker refuses it. Keeping it is harmless, unless a folder was meant.
     if (declared === undefined && statsOf(posix.join(this.folder, name)) === undefined) {
-      report({
-        level: "warning",
-        text: `the file does not declare the volume ${name}, which is kept anyway; add it under volumes: at the top`,
-      });
+      report(
+        "warning",
+        `the file does not declare the volume ${name}, which is kept anyway; add it under volumes: at the top`,
+      );
       declared = {};
     }
     if (declared !== undefined && (declared.driver ?? "local") === "local")
@@ -188,7 +181,7 @@ export class ServiceMounts {
     const text = declared
       ? `the volume ${name} needs a driver of Docker; remove its driver`
       : `the file does not declare the volume ${name}; add it under volumes: at the top, or write ./${name} for a folder`;
-    report({ level: "refused", text });
+    report("refused", text);
     return undefined;
   }
 
@@ -214,7 +207,7 @@ export class ServiceMounts {
   }
 }
 
-type Report = (verdict: Pick<Verdict, "level" | "text">) => void;
+type Report = (level: Level, text: string, topic?: Topic) => void;
 
 /** A mount that the user replaces with a volume or a file is left out. */
 function choiceOf({ options }: ComposeService, path: string): ComposeMount | undefined {
@@ -224,11 +217,8 @@ function choiceOf({ options }: ComposeService, path: string): ComposeMount | und
 
 function anonymous(service: ComposeService, path: string, follows: boolean, report: Report): string {
   const kept = `${path} is kept under the name of the service`;
-  report(
-    follows
-      ? { level: "decided", text: `${kept}; a new image replaces the files that the task has not changed` }
-      : { level: "warning", text: `${kept}; name the volume, or a renamed service needs 'dataFolders'` },
-  );
+  if (follows) report("decided", `${kept}; a new image replaces the files that the task has not changed`);
+  else report("warning", `${kept}; name the volume, or a renamed service needs 'dataFolders'`);
   return posix.join("services", service.name, path);
 }
 
@@ -270,4 +260,15 @@ export function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
       ...(read_only && { [TMPFS_FLAGS]: ["ro" as const] }),
     })),
   ];
+}
+
+/** The mounts that a service gets by `volumes_from`, given those of each other service. */
+export function borrowedMounts(
+  service: ComposeService,
+  of: (name: string) => PlannedMount[],
+): PlannedMount[] {
+  return (service.keys.volumes_from ?? []).flatMap((entry) => {
+    const [name = "", access] = entry.split(":");
+    return of(name).map((mount) => (access === "ro" ? { ...mount, isReadOnly: true } : mount));
+  });
 }

@@ -35,12 +35,11 @@ function extraHostsOf(service: ComposeService): Record<string, string> | undefin
     const [name = "", address = ""] = line.split("=");
     if (isIP(address) > 0) return [[name, address] as const];
     if (address === "host-gateway")
-      service.report(
-        "warning",
+      service.warn(
         ["extra_hosts", index],
         `${name} is left out: a task has no Docker host; use the name of a service, or an address`,
       );
-    else service.report("refused", ["extra_hosts", index], `must give ${name} an IP address`);
+    else service.refuse(["extra_hosts", index], `must give ${name} an IP address`);
     return [];
   });
   return hosts.length > 0 ? Object.fromEntries(hosts) : undefined;
@@ -60,15 +59,13 @@ export function reportNetwork(service: ComposeService, project: Project): void {
   const { network_mode: mode, networks = {} } = service.keys;
   // `refuseHostNetwork` has the advice for `host`.
   if (mode && !["bridge", "default", "host"].includes(mode))
-    service.report(
-      "refused",
+    service.refuse(
       ["network_mode"],
       "a task has a network of its own; remove it, and reach other services by their names",
     );
   for (const name of Object.keys(networks)) {
     if (name !== "default" && own(project.networks, name) === undefined)
-      service.report(
-        "refused",
+      service.refuse(
         ["networks", name],
         "the file does not declare this network; add it under networks: at the top",
       );
@@ -83,6 +80,10 @@ export function networksOf({ keys: { networks = {} } }: ComposeService): string[
 
 /** Whether the file keeps some of its services apart, by networks that they do not share. */
 export function separates(services: readonly ComposeService[]): boolean {
-  const networks = services.map(networksOf);
-  return networks.some((one) => networks.some((other) => !one.some((name) => other.includes(name))));
+  return services.some((one) => services.some((other) => !sharesNetwork(one, other)));
+}
+
+/** Whether Docker lets two services connect. */
+export function sharesNetwork(one: ComposeService, other: ComposeService): boolean {
+  return networksOf(one).some((name) => networksOf(other).includes(name));
 }

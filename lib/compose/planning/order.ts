@@ -1,8 +1,9 @@
 /** Which services are jobs, what each waits for, and when it starts again. */
 import { startsAfter, type TaskLink } from "../../mesos/workloads/task-properties/task-link";
 import { find, own, plain, type Path } from "../reading/tree";
-import { listeningPorts, networksOf } from "./network";
+import { listeningPorts, sharesNetwork } from "./network";
 import type { ComposeService, Properties } from "./service";
+import { type Need, needsOf } from "../reading/needs";
 
 /** With `restart: on-failure` and no number, Docker tries forever. */
 const TRIES_ON_FAILURE = 5;
@@ -36,45 +37,40 @@ export class ServiceOrder {
 
   /** The properties that make a service wait, and link it to those that it depends on. */
   public waitsOf(service: ComposeService): Properties {
-    const others = [...new Set(dependenciesOf(service).flatMap((one) => this.resolve(service, one) ?? []))];
+    const others = [...new Set(needsOf(service.keys).flatMap((one) => this.resolve(service, one) ?? []))];
     const tasks = others.filter((other) => !this.isJob(other));
     const jobs = others.filter((other) => this.isJob(other) && other.options.schedule === undefined);
     // A link would also open a port to a service that shares no network with it.
-    const near = tasks.filter((other) =>
-      networksOf(other).some((name) => networksOf(service).includes(name)),
-    );
+    const near = tasks.filter((other) => sharesNetwork(service, other));
     const links = near.flatMap((other): TaskLink[] =>
       listeningPorts(other).map((port) => ({ taskName: other.taskName, port })),
     );
     if (this.reaches(service, service, new Set()))
-      service.report(
-        "refused",
+      service.refuse(
         ["depends_on"],
         "services wait for each other in a circle; remove one of these dependencies",
       );
+    const followed = [...tasks, ...jobs].filter(({ name }) => own(service.keys.depends_on, name)?.restart);
     return {
       links: [...links, ...(service.options.links ?? [])],
       startAfterTasks: tasks.map(({ taskName }) => taskName),
       startAfterJobs: jobs.map(({ taskName }) => taskName),
-      restartWith: followedBy(service, [...tasks, ...jobs]),
+      restartWith: followed.length > 0 ? followed.map(({ taskName }) => taskName) : undefined,
     };
   }
 
-  private resolve(
-    service: ComposeService,
-    { name, path, isRequired }: Dependency,
-  ): ComposeService | undefined {
+  private resolve(service: ComposeService, { name, path, isRequired }: Need): ComposeService | undefined {
     const other = this.byName.get(name);
     if (other !== undefined || this.skipped.includes(name) || !isRequired) return other;
     const fix = this.inactive.includes(name)
       ? "is in a profile that is not active; add that to COMPOSE_PROFILES"
       : "is no service; correct the name";
-    service.report("refused", path, `${JSON.stringify(name)} ${fix}`);
+    service.refuse(path, `${JSON.stringify(name)} ${fix}`);
     return undefined;
   }
 
   private reaches(from: ComposeService, goal: ComposeService, seen: Set<ComposeService>): boolean {
-    return dependenciesOf(from).some(({ name }) => {
+    return needsOf(from.keys).some(({ name }) => {
       const next = this.byName.get(name);
       return (
         next === goal || (next !== undefined && !seen.has(next) && this.reaches(next, goal, seen.add(next)))
@@ -90,44 +86,15 @@ export class ServiceOrder {
   }
 }
 
-interface Dependency {
-  readonly name: string;
-  readonly path: Path;
-  readonly isRequired: boolean;
-}
-
-/** As under Compose, `links` and `volumes_from` count too. */
-function dependenciesOf({ keys }: ComposeService): Dependency[] {
-  const implied = (key: "links" | "volumes_from") =>
-    (keys[key] ?? []).map((entry, index) => ({
-      name: entry.split(":")[0] ?? "",
-      path: [key, index],
-      isRequired: true,
-    }));
-  const declared = Object.entries(keys.depends_on ?? {});
-  return [
-    ...declared.map(([name, { required }]) => ({ name, path: ["depends_on", name], isRequired: required })),
-    ...implied("links"),
-    ...implied("volumes_from"),
-  ];
-}
-
 /** The task names of the dependencies whose start is enough for a service: all without a stricter condition. */
-export function startedBefore(service: ComposeService, all: readonly ComposeService[]): string[] {
-  const { keys, options } = service;
-  const names = dependenciesOf(service)
+export function startedBefore({ keys, options }: ComposeService, all: readonly ComposeService[]): string[] {
+  const names = needsOf(keys)
     .map(({ name }) => name)
     .filter((name) => (own(keys.depends_on, name)?.condition ?? "service_started") === "service_started");
   return all
     .filter(({ name }) => names.includes(name))
     .map(({ taskName }) => taskName)
     .filter((name) => !options.links?.some((link) => link.taskName === name && startsAfter(link)));
-}
-
-/** The names of the tasks and jobs that have `restart: true` in its `depends_on`, if there are any. */
-function followedBy(service: ComposeService, awaited: readonly ComposeService[]): string[] | undefined {
-  const followed = awaited.filter(({ name }) => own(service.keys.depends_on, name)?.restart);
-  return followed.length > 0 ? followed.map(({ taskName }) => taskName) : undefined;
 }
 
 /** When Docker would start a service again. */
@@ -153,7 +120,7 @@ const CONDITIONS: Readonly<Record<string, RestartPolicy["condition"]>> = {
 /** The greatest number of restarts after failures, if the file has a policy. */
 export function restartLimitOf({ keys }: ComposeService): number | "unlimited" | undefined {
   // `restartsOf` has made the reports.
-  const silent = { keys, report: () => undefined };
+  const silent = { keys, report: () => undefined, refuse: () => undefined };
   const { condition, retries, path } = policyOfDeploy(silent) ?? policyOfRestart(silent);
   if (path === undefined) return undefined;
   if (condition === "none") return 0;
@@ -175,8 +142,7 @@ function taskRestarts(service: ComposeService, { condition }: RestartPolicy): Pr
   if (condition === "any") return {};
   const input = find(service.tree, "stdin_open");
   if (input !== undefined && [true, "true"].includes(plain(input) as string))
-    service.report(
-      "warning",
+    service.warn(
       ["stdin_open"],
       "a task has no input, so a shell or a program that waits for input exits, and stays ended; give it a command that needs none",
     );
@@ -188,15 +154,14 @@ function triesOf({ condition, retries }: RestartPolicy): number | undefined {
   return retries === undefined ? TRIES_ON_FAILURE : Math.min(retries + 1, 100);
 }
 
-type PolicySource = Pick<ComposeService, "keys" | "report">;
+type PolicySource = Pick<ComposeService, "keys" | "report" | "refuse">;
 
 function policyOfRestart(service: PolicySource): RestartPolicy {
   const { restart } = service.keys;
   if (!restart) return { condition: "none" };
   const [, word = "", retries] =
     /^(no|false|always|unless-stopped|on-failure)(?::(\d+))?$/.exec(restart) ?? [];
-  if (word === "")
-    service.report("refused", ["restart"], 'must be "no", always, unless-stopped or on-failure');
+  if (word === "") service.refuse(["restart"], 'must be "no", always, unless-stopped or on-failure');
   return { condition: own(CONDITIONS, word) ?? "any", retries: countOf(retries), path: ["restart"] };
 }
 
@@ -207,8 +172,7 @@ function policyOfDeploy(service: PolicySource): RestartPolicy | undefined {
   const word = given.condition ?? "any";
   const condition =
     typeof given === "object" && typeof word !== "object" ? own(CONDITIONS, `${word}`) : undefined;
-  if (condition === undefined)
-    service.report("refused", path, "its condition must be none, on-failure or any");
+  if (condition === undefined) service.refuse(path, "its condition must be none, on-failure or any");
   for (const key of ["delay", "window"] as const)
     if (given[key] !== undefined)
       service.report("no effect", [...path, key], "the pause grows with each failure in a row");

@@ -2,53 +2,38 @@ import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties
 import { sha256 } from "../../contracts/hash";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import { Proxies, type ServiceRoutes } from "../proxies/proxies";
-import { mapServices } from "../reading/files";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
-import { find, membersOf, own, plain, type Tree } from "../reading/tree";
+import { find, mapServices, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
-import { composeFilesOf } from "./compose-files";
+import { composeFilesOf, ServiceImages } from "./images";
 import { containerPrefixOf, withContainer } from "./container";
 import { grantedFiles, type PlannedFile } from "./contents";
 import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
-import { imageUses } from "./image-uses";
-import {
-  type MountedService,
-  type PlannedImageVolumes,
-  type VolumeSource,
-  withImageVolumes,
-} from "./image-volumes";
-import { ServiceImages } from "./images";
+import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
-import { loadSecOf } from "./load-time";
-import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
+import { healthOf, loadSecOf, processOf } from "./process";
+import { ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
-import { healthOf, processOf } from "./process";
 import { withoutUnusedBuilds } from "./pull-policy";
 import { replicasOf, scalingOf, sizeOf } from "./resources";
 import { withRestrictions } from "./restrictions";
 import { secretsOf } from "./secrets";
-import { ComposeService, type Properties } from "./service";
+import { ComposeService } from "./service";
 
 /** A service as a task or a job, apart from what needs a stack. */
-export interface PlannedService extends ServiceRoutes {
-  readonly service: ComposeService;
-  readonly isJob: boolean;
+export interface PlannedService extends MountedService, ServiceRoutes {
   /** Whether all its networks are `internal`. */
   readonly isOffline: boolean;
-  /** The properties that the file sets. */
-  readonly properties: Properties;
+
   /** The values of its secret variables. */
   readonly secrets: ReadonlyMap<string, string>;
   /** Those of its secret texts that are written in the Compose file itself. */
   readonly literals: ReadonlySet<string>;
-  readonly mounts: readonly PlannedMount[];
-  readonly imageVolumes?: PlannedImageVolumes;
-  readonly disposable?: MountedService["disposable"];
-  readonly image?: MountedService["image"];
+
   readonly files: readonly PlannedFile[];
 }
 
@@ -79,6 +64,9 @@ const PLAIN_KEYS = [
   "networks",
 ];
 
+const NOT_APART =
+  "they keep no services apart, because the application is not protected; give it protection: Protection.ENFORCE";
+
 /** Plans the services of a project that are to run, and reports all that a user must know about them. */
 export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
   const tree = withoutUnusedBuilds(chosen(read.tree, options.services), options.catalog, findings);
@@ -86,7 +74,8 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
-  const images = imagesOf(services, read, options);
+  const composeName = read.lookup(NAME_VARIABLE);
+  const images = new ServiceImages(services, options.project, composeFilesOf(read), composeName);
   const uses = imageUses(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,
@@ -95,13 +84,14 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   // Any service may wait for a database, also without saying so.
   const loadSec = Math.max(0, ...services.map((one) => loadSecOf(mounts.of(one))));
   reportLocalUrls(services);
-  if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
+  if (!options.isProtected && separates(services))
+    findings.add("warning", (find(tree, "networks") ?? tree).at, ["networks"], NOT_APART);
   const tasks = services.filter((one) => !order.isJob(one));
   const routesOf = proxies.routes(tasks, (service) => uses(service).configuration);
   const prefix = containerPrefixOf(read, services, options.applicationName);
   const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
-    secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
+    secrets.reportPlain(PLAIN_KEYS);
     reportNetwork(service, project);
     const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
@@ -146,19 +136,6 @@ function divided(
   return { services, skipped, proxies };
 }
 
-function imagesOf(services: ComposeService[], read: ReadProject, options: PlanOptions): ServiceImages {
-  return new ServiceImages(services, options.project, composeFilesOf(read), read.lookup(NAME_VARIABLE));
-}
-
-function warnOfNetworks(tree: Tree, findings: Findings): void {
-  findings.add(
-    "warning",
-    find(tree, "networks")?.at ?? tree.at,
-    ["networks"],
-    "they keep no services apart, because the application is not protected; give it protection: Protection.ENFORCE",
-  );
-}
-
 function servicesOf(
   { tree, inactive }: ReadProject,
   options: PlanOptions,
@@ -169,13 +146,9 @@ function servicesOf(
     const taskName = taskNameOf(options.applicationName, name);
     const service = new ComposeService(name, taskName, keys, own(options.services, name) ?? {}, findings);
     if (!/^[\w.-]+$/.test(name))
-      service.report("refused", [], "a name must have only letters, digits and ._-; rename it");
+      service.refuse([], "a name must have only letters, digits and ._-; rename it");
     else if (taken.has(taskName))
-      service.report(
-        "refused",
-        [],
-        `its task would be ${taskName}, like that of ${taken.get(taskName)}; rename one`,
-      );
+      service.refuse([], `its task would be ${taskName}, like that of ${taken.get(taskName)}; rename one`);
     else if (!service.options.autoscaling && (service.options.replicas ?? replicasOf(service)) === 0)
       service.report("decided", [], "it has no replicas, so it is left out");
     else return taken.set(taskName, name) && [service];

@@ -3,6 +3,8 @@ import { HealthCheck, type HealthCheckOptions } from "../../mesos/workloads/task
 import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties/task-rules";
 import type { ServiceSecrets } from "./secrets";
 import type { ComposeService, Properties } from "./service";
+import { posix } from "node:path";
+import type { PlannedMount } from "./mounts";
 
 /** In seconds. Docker's are 30 apart, and a deploy waits for the first one that passes. */
 const LONGEST_INTERVAL_SEC = 10;
@@ -31,11 +33,7 @@ function programOf(service: ComposeService, secrets: ServiceSecrets): Properties
   if (!keys.entrypoint) return args.length === 0 ? {} : { args };
   const command = [...secrets.words(["entrypoint"]), ...args];
   if (command.length > 0) return { command };
-  service.report(
-    "refused",
-    ["entrypoint"],
-    "is empty, and there is no command; write the image's program as command",
-  );
+  service.refuse(["entrypoint"], "is empty, and there is no command; write the image's program as command");
   return {};
 }
 
@@ -56,8 +54,7 @@ export function healthOf(
   const [kind] = test;
   if (disable || kind === "NONE") {
     if (isAwaited)
-      service.report(
-        "refused",
+      service.refuse(
         ["healthcheck"],
         "is off, but another service waits for service_healthy; change one of them",
       );
@@ -67,8 +64,7 @@ export function healthOf(
   const { timing, startTimeoutSec } = timingOf(service, loadSec);
   if (kind === undefined) return { healthCheck: HealthCheck.fromImage(timing), startTimeoutSec };
   if (!["CMD", "CMD-SHELL"].includes(kind) || test.length < 2) {
-    service.report(
-      "refused",
+    service.refuse(
       ["healthcheck", "test"],
       'must begin with "CMD", "CMD-SHELL" or "NONE", and have a command',
     );
@@ -103,4 +99,28 @@ function timingOf(
     86400,
   );
   return { timing, startTimeoutSec };
+}
+
+/** Single INSERT statements on a slow disk take this long. A limit that is too high only delays the report of a start that hangs. */
+const SEC_PER_MIB = 10;
+const COMPRESSION = 8;
+/** Seconds are rounded to this, so that a small change of a dump changes no health check. */
+const STEP_SEC = 600;
+const LONGEST_SEC = 43_200;
+
+/**
+ * The seconds that the uploads in folders like `/docker-entrypoint-initdb.d` may take to load. A database that is ended halfway would start
+ * the next time with half of its data.
+ */
+export function loadSecOf(mounts: readonly PlannedMount[]): number {
+  const bytes = mounts
+    .flatMap((mount) =>
+      (mount.upload?.files ?? []).map(({ path, size }) => ({ path: posix.join(mount.path, path), size })),
+    )
+    .filter(({ path }) => /initdb|\.(?:sql|dump|bak|bson|archive)(?:\.\w+)?$/.test(path))
+    .reduce(
+      (sum, { path, size }) => sum + size * (/\.(?:gz|xz|zst|bz2|dump)$/.test(path) ? COMPRESSION : 1),
+      0,
+    );
+  return Math.min(Math.round(((bytes / 2 ** 20) * SEC_PER_MIB) / STEP_SEC) * STEP_SEC, LONGEST_SEC);
 }

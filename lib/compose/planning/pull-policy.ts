@@ -2,9 +2,8 @@
 import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
 import type { ImageConfiguration } from "../../mesos/workloads/images/lookup/image-configuration";
 import { NO_SUCH_IMAGE } from "../../mesos/workloads/images/lookup/registry";
-import { mapServices } from "../reading/files";
 import type { Findings, Level } from "../reading/findings";
-import { find, membersOf, type Tree, withMember } from "../reading/tree";
+import { find, mapServices, membersOf, type Tree, withMember } from "../reading/tree";
 
 const textAt = (service: Tree, key: string): string => String(find(service, key)?.value ?? "");
 

@@ -24,8 +24,7 @@ export function sizeOf(service: ComposeService): Properties {
   const stated = statedMemory(service);
   const memory = memoryOf(service, stated);
   if (memory.memoryLimitMiB <= stated.filledMiB)
-    service.report(
-      "warning",
+    service.warn(
       [],
       "its heap or cache takes all of its memory limit, so it is killed once that fills; raise the limit",
     );
@@ -99,8 +98,7 @@ export function scalingOf(service: ComposeService): Properties {
 /** Warns of a service that asks for a fixed address, on a cluster that gives it none. */
 export function reportMissingAddress(service: ComposeService): void {
   if (service.keys.deploy?.endpoint_mode !== "vip" || service.options.fixedAddress !== undefined) return;
-  service.report(
-    "warning",
+  service.warn(
     ["deploy", "endpoint_mode"],
     "the cluster has no fixed addresses, so the service's address changes at each start; set the cluster's property fixedAddresses",
   );

@@ -56,8 +56,7 @@ function isOffline(service: ComposeService, project: Project, isProtected: boole
   if (service.keys.network_mode || ignoreKeys.includes("networks.internal")) return false;
   if (!networksOf(service).every(isInternal)) return false;
   if (protection === undefined ? isProtected : protection === Protection.ENFORCE) return true;
-  service.report(
-    "refused",
+  service.refuse(
     ["networks", "internal"],
     "only a protected service can be kept from the internet; give it protection: Protection.ENFORCE",
   );
@@ -80,8 +79,7 @@ function refuseRestrictions(service: ComposeService, project: Project): void {
   };
   for (const [key, strict] of Object.entries(isStrict))
     if (strict)
-      service.report(
-        "refused",
+      service.refuse(
         key.split("."),
         "it has a restriction that cannot be enforced here; remove that to run without it",
       );

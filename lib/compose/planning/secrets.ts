@@ -1,6 +1,6 @@
 /** Tells secrets from plain values. */
 import { WORD_PREFIX, wordReference } from "../../contracts/definition-format";
-import { entriesOf, find, membersOf, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
+import { allIn, entriesOf, find, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
 import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";
 import { hasPassword, isPassword } from "../../private/passwords";
 import { repeatsOneOf } from "./repeated-values";
@@ -82,17 +82,13 @@ export class ServiceSecrets {
   }
 
   /** Reports values from `.env` or the shell in keys that the cluster must know in plain text. */
-  public reportPlain(paths: readonly Path[]): void {
-    const below = (tree: Tree): string[] => [
-      ...this.foreignVariables(tree),
-      ...[...membersOf(tree).values(), ...entriesOf(tree)].flatMap(below),
-    ];
-    for (const path of paths) {
-      const tree = find(this.service.tree, ...path);
-      for (const name of new Set(tree && below(tree))) {
+  public reportPlain(keys: readonly string[]): void {
+    for (const key of keys) {
+      const tree = find(this.service.tree, key);
+      for (const name of new Set(tree && allIn(tree).flatMap((one) => this.foreignVariables(one)))) {
         this.service.report(
           "decided",
-          path,
+          [key],
           `the value of ${name} is in the Terraform configuration, as this key cannot be secret`,
         );
       }

@@ -2,9 +2,9 @@ import type { WithContainer } from "../../mesos/workloads/task-properties/task-r
 import type { MesosJobProps } from "../../mesos/workloads/jobs/mesos-job-props";
 import type { MesosTaskProps } from "../../mesos/workloads/task-properties/mesos-task-props";
 import type { ComposeServiceOptions } from "./compose-service-options";
-import type { Findings, Level } from "../reading/findings";
+import type { Findings, Level, Topic } from "../reading/findings";
 import type { Service } from "../reading/model";
-import { find, type Path, plain, type Tree } from "../reading/tree";
+import { find, own, type Path, plain, type Tree } from "../reading/tree";
 
 /** Some properties of a task or a job. */
 export type Properties = Partial<MesosTaskProps & MesosJobProps> & WithContainer;
@@ -29,11 +29,30 @@ export class ComposeService {
     return options.command ?? [...(keys.entrypoint ?? []), ...(options.args ?? keys.command ?? [])];
   }
 
+  /** Whether the user's options replace a variable of the file. */
+  public replaces(variable: string): boolean {
+    return (own(this.options.environment, variable) ?? own(this.options.secrets, variable)) !== undefined;
+  }
+
+  /** Its variables that have a value, and that the options do not replace. */
+  public get variables(): [name: string, value: string][] {
+    const all = Object.entries(this.keys.environment ?? {});
+    return all.filter((one): one is [string, string] => Boolean(one[1]) && !this.replaces(one[0]));
+  }
+
+  public refuse(path: Path, text: string): void {
+    this.report("refused", path, text);
+  }
+
+  public warn(path: Path, text: string): void {
+    this.report("warning", path, text);
+  }
+
   /** Reports something about one of its keys, at the nearest line. */
-  public report(level: Level, path: Path, text: string): void {
+  public report(level: Level, path: Path, text: string, topic?: Topic): void {
     const parts = path.map((_, index) => find(this.tree, ...path.slice(0, index + 1)));
     const { at } = parts.filter((part) => part !== undefined).pop() ?? this.tree;
-    this.findings.add(level, at, ["services", this.name, ...path], text);
+    this.findings.add(level, at, ["services", this.name, ...path], text, topic);
   }
 
   /** Whether one of its keys has been refused, and may be missing for that reason. */

@@ -1,6 +1,6 @@
 /** Finds the passwords that services would get empty, or not at all. */
 import { isSecretName } from "../../private/passwords";
-import { entriesOf, find, membersOf, own, type Tree, withMember } from "../reading/tree";
+import { allIn, find, membersOf, type Tree, withMember } from "../reading/tree";
 import type { UsedVariables } from "../reading/used-variables";
 import type { PlannedService } from "./plan";
 
@@ -21,10 +21,9 @@ export function unsetSecrets(
   { unsetInFiles }: UsedVariables,
 ): string[] {
   const inFiles = [...unsetInFiles].flatMap(([shown, name]) => (isNeeded(name) ? shown : []));
-  const inServices = services.flatMap(({ service: { tree, keys, options } }) => {
-    const variables = [...membersOf(find(tree, "environment"))].filter(
-      ([name]) => (own(options.environment, name) ?? own(options.secrets, name)) === undefined,
-    );
+  const inServices = services.flatMap(({ service }) => {
+    const { tree, keys } = service;
+    const variables = [...membersOf(find(tree, "environment"))].filter(([name]) => !service.replaces(name));
     const configs = (keys.configs ?? []).flatMap(({ source }) => find(project, "configs", source) ?? []);
     const used = [withMember(tree, "environment", undefined), ...variables.map(([, one]) => one), ...configs];
     const emptied = variables.filter(([name, { value }]) => !value && isNeeded(name));
@@ -34,5 +33,5 @@ export function unsetSecrets(
 }
 
 function unsetIn(tree: Tree): string[] {
-  return [...(tree.unset ?? []), ...[...membersOf(tree).values(), ...entriesOf(tree)].flatMap(unsetIn)];
+  return allIn(tree).flatMap(({ unset = [] }) => unset);
 }

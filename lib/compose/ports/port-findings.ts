@@ -4,10 +4,19 @@ import { knownMounts } from "../planning/image-volumes";
 import { imageWithFiles } from "../proxies/built-proxy";
 import { hostPortOf, type PortContext } from "./closed-ports";
 import type { ServiceWithPorts } from "./planned-ports";
-import { CHALLENGE_ADVICE, ownProxyOf, portList } from "./summary";
+import { ownProxyOf, portList } from "./summary";
+import { networksOf } from "../planning/network";
+import type { ComposeService } from "../planning/service";
+import type { Tree } from "../reading/tree";
+import { proxySettingsOf } from "./proxy-settings";
 
 const GO_DIRECT =
   "to give it the ports of the file, remove the application's routes and set its property portCidrs";
+
+/** For a proxy that orders certificates, and is not open to everyone. */
+const CHALLENGE_ADVICE =
+  "Let's Encrypt cannot reach the proxy while portCidrs keeps others out, so it gets and renews no certificate; " +
+  'set portCidrs to ["0.0.0.0/0"], or see docs/reference/compose-ports.md for ways to stay private';
 
 /** @param context has the application's `portCidrs` */
 export function reportPorts(
@@ -57,13 +66,12 @@ function warnOfCertificates(
   { service, proxy, mounts, imageVolumes }: ServiceWithPorts,
   cidrs: readonly string[],
 ): void {
-  if (!mayAdmitAll(cidrs)) service.report("warning", ["ports"], CHALLENGE_ADVICE);
+  if (!mayAdmitAll(cidrs)) service.report("warning", ["ports"], CHALLENGE_ADVICE, "challenge");
   if (proxy?.program !== "caddy") return;
   const folder = `${service.keys.environment?.XDG_DATA_HOME ?? "/data"}/caddy/`;
   const kept = [...mounts, ...knownMounts(imageVolumes), ...(service.options.volumes ?? [])];
   if (!kept.some(({ path }) => folder.startsWith(`${path}/`)))
-    service.report(
-      "warning",
+    service.warn(
       ["volumes"],
       "without a volume, Caddy orders its certificates again after each restart, and Let's Encrypt issues only 5 a week; mount one at /data",
     );
@@ -77,4 +85,44 @@ function isPublic({ service }: ServiceWithPorts, routerCidrs?: readonly string[]
 
 function mayAdmitAll(cidrs?: readonly string[]): boolean {
   return cidrs?.some((cidr) => cidr === "0.0.0.0/0" || Token.isUnresolved(cidr)) ?? true;
+}
+
+const MOST_NAMED = 8;
+
+/** Refuses `network_mode: host`, and names all edits with which the service works without it. */
+export function refuseHostNetwork(services: readonly ComposeService[], project: Tree): void {
+  for (const service of services.filter(isOnHost)) {
+    const others = services.filter((one) => one !== service);
+    const peers = others.filter((one) => replacementsFor(one).length > 0);
+    const replacements = [...new Set(peers.flatMap(replacementsFor))];
+    const networks = [
+      ...new Set(peers.map(networksOf).map((all) => (all.includes("default") ? "default" : all[0]))),
+    ];
+    const steps = [
+      "remove it",
+      proxySettingsOf(service, project)
+        ? 'add ports: ["80:80", "443:443"]'
+        : "list the ports at which it listens under ports",
+      ...(networks.some((name) => name !== "default") ? [`add networks: [${networks.join(", ")}]`] : []),
+    ];
+    const named =
+      replacements.slice(0, MOST_NAMED).join(", ") + (replacements.length > MOST_NAMED ? " and so on" : "");
+    const rename =
+      named && `. In its command, variables and settings, replace ${named} (the same for 127.0.0.1)`;
+    service.refuse(["network_mode"], `a task has a network of its own; ${steps.join(", and ")}${rename}`);
+  }
+}
+
+function isOnHost({ keys }: ComposeService): boolean {
+  return keys.network_mode === "host";
+}
+
+/** The addresses at which the host reaches a service, each with the one for other services. */
+function replacementsFor(service: ComposeService): string[] {
+  const { name, keys } = service;
+  if (isOnHost(service)) return [`localhost with ${name} for the ports of that service`];
+  return (keys.ports ?? [])
+    .slice(0, MOST_NAMED)
+    .filter((port) => hostPortOf(port) > 0)
+    .map((port) => `localhost:${hostPortOf(port)} with ${name}:${port.target}`);
 }

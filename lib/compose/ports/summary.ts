@@ -24,11 +24,6 @@ export interface PortSummary {
   readonly ownProxy?: OwnProxy;
 }
 
-/** For a proxy that orders certificates, and is not open to everyone. */
-export const CHALLENGE_ADVICE =
-  "Let's Encrypt cannot reach the proxy while portCidrs keeps others out, so it gets and renews no certificate; " +
-  'set portCidrs to ["0.0.0.0/0"], or see docs/reference/compose-ports.md for ways to stay private';
-
 /** @param getsRoute whether a route will be added, which takes ports 80 and 443 */
 export function portSummary(services: readonly ServiceWithPorts[], getsRoute = false): PortSummary {
   const all = services

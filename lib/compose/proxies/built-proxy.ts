@@ -5,6 +5,7 @@ import { statsOf } from "../../private/file-stats";
 import { Budget } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Build } from "../reading/model";
+import { buildOptions } from "../planning/images";
 
 /** An image that only adds files to another one. */
 export interface ImageWithFiles {
@@ -19,10 +20,7 @@ const HARMLESS = ["FROM", "COPY", "ADD", "ARG", "EXPOSE", "VOLUME", "MAINTAINER"
 export function imageWithFiles(build: Build): ImageWithFiles | undefined {
   const text = build.dockerfile_inline ?? textOf(resolve(build.context, build.dockerfile ?? "Dockerfile"));
   if (!instructionsOf(text).every(({ keyword }) => HARMLESS.includes(keyword))) return undefined;
-  const given = Object.entries(build.args ?? {}).flatMap(([name, value]) =>
-    value === null ? [] : [[name, value] as const],
-  );
-  const options = { target: build.target, buildArgs: Object.fromEntries(given) };
+  const options = buildOptions(build);
   const base = readDockerfile(text, options)?.base;
   // Traefik's image has no WORKDIR, so relative paths lead from its root.
   const known = /(?:^|\/)traefik(?:[:@][^/]*)?$/.test(base ?? "") ? { env: {} } : undefined;

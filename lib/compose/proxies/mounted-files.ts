@@ -8,6 +8,7 @@ import type { Project } from "../reading/model";
 import { find, own, type Tree } from "../reading/tree";
 import { imageWithFiles } from "./built-proxy";
 import { Refusal, type Setting, settingOf } from "./settings";
+import { isWithin } from "../planning/bind-mounts";
 
 /** A file that a proxy reads. */
 export interface MountedFile {
@@ -78,25 +79,26 @@ export class MountedFiles {
 
   /** The mount that has a path, or a part of it. */
   public originOf(path: string): Setting | undefined {
-    return this.sources.find(({ target }) => isBelow(path, target) || isBelow(target, path))?.origin;
+    return this.sources.find(({ target }) => isWithin(path, target) || isWithin(target, path))?.origin;
   }
 
   /** @throws Refusal if a path is in a volume, or in a folder of a host that is not this computer */
   public refuseUnseen(path: string): void {
-    const { origin, source, text, isOfHost } = this.sources.find(({ target }) => isBelow(path, target)) ?? {};
+    const { origin, source, text, isOfHost } =
+      this.sources.find(({ target }) => isWithin(path, target)) ?? {};
     if (
       origin !== undefined &&
       text === undefined &&
       (source === undefined || (isOfHost && !statsOf(source)))
     )
-      throw new Refusal(origin, `${UNSEEN}; ${FIX}`);
+      throw new Refusal(origin, `${UNSEEN}; ${FIX}`, "all routes");
   }
 
   /** The mount at or below a folder that may have files which are not on this computer. A volume of the proxy's own starts empty. */
   public filledElsewhere(folder: string): Setting | undefined {
     return this.sources.find(
       ({ target, source, isOfHost, isOfOthers }) =>
-        (isBelow(folder, target) || isBelow(target, folder)) &&
+        (isWithin(folder, target) || isWithin(target, folder)) &&
         (isOfOthers || (isOfHost && !statsOf(source ?? ""))),
     )?.origin;
   }
@@ -107,7 +109,7 @@ export class MountedFiles {
    */
   public read(path: string, links = 0): MountedFile | undefined {
     // A volume starts with the image's files, and several copies may fill one folder.
-    for (const mount of this.sources.filter(({ target }) => isBelow(path, target))) {
+    for (const mount of this.sources.filter(({ target }) => isWithin(path, target))) {
       if (mount.text !== undefined) return { path, text: String(mount.text.value), tree: mount.text };
       const file = mount.source && join(mount.source, path.slice(mount.target.length));
       // Docker follows the link that it mounts. A link within a mount names a path in the container.
@@ -125,8 +127,9 @@ export class MountedFiles {
         throw new Refusal(
           mount.origin,
           `${UNSEEN}, as the link ${JSON.stringify(path)} points to no mounted file; ${FIX}`,
+          "all routes",
         );
-      if (mount.target === path) throw new Refusal(mount.origin, `${UNSEEN}; ${FIX}`);
+      if (mount.target === path) throw new Refusal(mount.origin, `${UNSEEN}; ${FIX}`, "all routes");
     }
     return undefined;
   }
@@ -141,8 +144,8 @@ export class MountedFiles {
   /** The paths of those files. */
   public names(folder: string): string[] {
     const paths = this.sources.flatMap(({ target, source, origin }) => {
-      const start = isBelow(folder, target) ? folder : target;
-      if (!isBelow(start, folder)) return [];
+      const start = isWithin(folder, target) ? folder : target;
+      if (!isWithin(start, folder)) return [];
       const local = source && join(source, start.slice(target.length));
       if (!local || !statsOf(local)?.isDirectory()) return start === folder ? [] : [start];
       return this.attempt(origin, () => this.walk(local, start));
@@ -165,7 +168,11 @@ export class MountedFiles {
     } catch (error) {
       if (!(error instanceof Unreadable || error instanceof Fatal || "errno" in (error as object)))
         throw error;
-      throw new Refusal(origin, `${UNSEEN}, as a file is private, too large or no text; ${FIX}`);
+      throw new Refusal(
+        origin,
+        `${UNSEEN}, as a file is private, too large or no text; ${FIX}`,
+        "all routes",
+      );
     }
   }
 }
@@ -176,8 +183,4 @@ function linkAt(file: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isBelow(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
 }

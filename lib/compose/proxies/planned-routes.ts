@@ -5,7 +5,7 @@ import type { ComposeService } from "../planning/service";
 import type { Lookup } from "../reading/variables";
 import { type Choice, choicesOf } from "./precedence";
 import type { Answer, ProxyRule, Surroundings } from "./proxy-rule";
-import { isWritten, OWN_ROUTES, Refusal, type Setting } from "./settings";
+import { isWritten, orRoutes, type Setting } from "./settings";
 
 /** A route from a proxy's settings. */
 export interface PlannedRoute {
@@ -70,18 +70,11 @@ function reportHost(
   { service, origin }: ProxyRule,
   { report }: Reporter,
 ): void {
+  const warn = (text: string) => report("warning", service, origin, text);
   if (needsCertificate && host.startsWith("*"))
-    report(
-      "warning",
-      service,
-      origin,
-      "the certificate for a wildcard needs router.dnsProvider of the cluster",
-    );
+    warn("the certificate for a wildcard needs router.dnsProvider of the cluster");
   if (/(?:^|\.)localhost$/.test(host))
-    report(
-      "warning",
-      service,
-      origin,
+    warn(
       "browsers look for this host on their own computer, so they will not reach the cluster; use a name that points to the cluster",
     );
   for (const variable of isWritten(host, origin) ? [] : (origin.tree.variables ?? []))
@@ -109,9 +102,9 @@ function answers(choices: readonly Choice[], { attempt }: Reporter): Answered[] 
         ...(answer ?? { port: wider?.route.port, redirectTo: wider?.route.redirectTo, cidrs: NOBODY }),
       };
       if (titles.has(titleOf(route)))
-        throw new Refusal(
+        throw orRoutes(
           rule.origin,
-          `a host cannot have routes for both Path and PathPrefix of one path; end the prefix with a slash, or ${OWN_ROUTES}`,
+          "a host cannot have routes for both Path and PathPrefix of one path; end the prefix with a slash",
         );
       titles.add(titleOf(route));
       found.set(choice, { rule, route });

@@ -67,6 +67,7 @@ function distinctRequests(rules: readonly ProxyRule[]): Match[] {
       throw new Refusal(
         (rules[0] as ProxyRule).origin,
         `an application must have at most ${MOST_MATCHES} pairs of a host and a path, got more; ${OWN_ROUTES}`,
+        "routes",
       );
   };
   limit(

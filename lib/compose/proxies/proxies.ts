@@ -103,10 +103,10 @@ export class Proxies {
     });
   }
 
-  public readonly report: Surroundings["report"] = (level, service, { tree, name }, text) => {
+  public readonly report: Surroundings["report"] = (level, service, { tree, name }, text, topic) => {
     // Findings about a skipped service are hidden, but its settings concern the others.
     const owner = service === undefined || service.options.skip ? [] : ["services", service.name];
-    this.findings.add(level, tree.at, [...owner, name], text);
+    this.findings.add(level, tree.at, [...owner, name], text, topic);
   };
 
   public readonly attempt: Surroundings["attempt"] = (service, step) => {
@@ -115,7 +115,7 @@ export class Proxies {
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       this.isRefused = true;
-      this.report("refused", service, error.setting, error.message);
+      this.report("refused", service, error.setting, error.message, error.topic);
       return undefined;
     }
   };
@@ -126,8 +126,7 @@ export class Proxies {
       ? "it is left out, because the cluster's router takes its place"
       : "it is left out, because it only helps the proxy";
     if (routes.length + publishedPorts.length === 0) service.report("decided", [], text);
-    else
-      service.report("refused", [], `${text}; give its routes and publishedPorts to the services behind it`);
+    else service.refuse([], `${text}; give its routes and publishedPorts to the services behind it`);
   }
 
   private readAll(kind: Proxy["kind"], open: readonly ComposeService[], imagePorts: ImagePorts): ReadProxy[] {

@@ -1,7 +1,7 @@
 /** The model into which the settings of each kind of proxy are read. */
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { ComposeService } from "../planning/service";
-import type { Level } from "../reading/findings";
+import type { Level, Topic } from "../reading/findings";
 import type { Match } from "./matches";
 import type { MountedFiles } from "./mounted-files";
 import type { Setting, Settings } from "./settings";
@@ -49,7 +49,13 @@ export interface Surroundings {
   takesRoutes(service: ComposeService): boolean;
   /** The TCP ports of a service and its image in ascending order; none if neither the file nor the image could tell. */
   portsOf(service: ComposeService): readonly number[] | undefined;
-  report(level: Level, service: ComposeService | undefined, setting: Setting, text: string): void;
+  report(
+    level: Level,
+    service: ComposeService | undefined,
+    setting: Setting,
+    text: string,
+    topic?: Topic,
+  ): void;
   /** Runs a step, and reports its `Refusal`. */
   attempt<Result>(service: ComposeService | undefined, step: () => Result): Result | undefined;
 }

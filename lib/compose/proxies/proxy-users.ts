@@ -2,7 +2,6 @@
 import { isWithin } from "../planning/bind-mounts";
 import { aliasesOf } from "../planning/network";
 import type { ComposeService } from "../planning/service";
-import { own } from "../reading/tree";
 
 /** The paths at which proxies write their certificates and logs. */
 const OUTPUT = /cert|acme|letsencrypt|\/logs?(?:\/|$)/;
@@ -23,16 +22,14 @@ export function reportProxyUsers(
   for (const service of running) {
     for (const { path, text } of textsOf(service)) {
       if (text.match(HOST)?.some((host) => names.has(host.toLowerCase())))
-        service.report(
-          "warning",
+        service.warn(
           path,
           "has a name of the proxy, which does not run; if the service connects to it, use the name and port of the service behind it",
         );
     }
     service.keys.volumes?.forEach(({ source = "", target }, index) => {
       if (outputs.some((output) => isWithin(source, output)))
-        service.report(
-          "warning",
+        service.warn(
           ["volumes", index],
           `${target} gets no certificates or logs from the proxy, which does not run; if the service needs them, supply them yourself or skip it`,
         );
@@ -41,14 +38,14 @@ export function reportProxyUsers(
 }
 
 /** A word alone in a command is more often a program than a host, and the variables for nginx-proxy only declare routes. */
-function textsOf({ keys, options }: ComposeService): { path: string[]; text: string }[] {
-  const variables = Object.entries(keys.environment ?? {})
+function textsOf({ keys, variables }: ComposeService): { path: string[]; text: string }[] {
+  const values = variables
     .filter(([name]) => !/^(?:VIRTUAL|LETSENCRYPT)_/.test(name))
-    .filter(([name]) => (own(options.environment, name) ?? own(options.secrets, name)) === undefined)
-    .map(([name, value]) => ({ path: ["environment", name], text: value ?? "" }));
+
+    .map(([name, text]) => ({ path: ["environment", name], text }));
   const commands = (["entrypoint", "command"] as const).map((key) => ({
     path: [key],
     text: JSON.stringify(keys[key] ?? []),
   }));
-  return [...variables, ...commands];
+  return [...values, ...commands];
 }

@@ -1,5 +1,5 @@
 /** Finds the proxies that read Docker's socket, and the services that only help them. */
-import { networksOf } from "../planning/network";
+import { sharesNetwork } from "../planning/network";
 import type { ComposeService } from "../planning/service";
 import { own } from "../reading/tree";
 import { imageWithFiles } from "./built-proxy";
@@ -93,7 +93,5 @@ export function isEverywhere(address = ""): boolean {
 
 /** Whether Docker lets a proxy connect to a service. */
 export function reaches(proxy: ComposeService, service: ComposeService): boolean {
-  return (
-    proxy.keys.network_mode === "host" || networksOf(proxy).some((name) => networksOf(service).includes(name))
-  );
+  return proxy.keys.network_mode === "host" || sharesNetwork(proxy, service);
 }

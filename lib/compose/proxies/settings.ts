@@ -1,6 +1,7 @@
 /** Labels, flags, variables and the keys of a proxy's files, all as texts under names with dots. */
 import type { ComposeService } from "../planning/service";
 import { entriesOf, find, isList, isMapping, membersOf, type Tree } from "../reading/tree";
+import type { Topic } from "../reading/findings";
 
 /** One setting, and where it comes from. */
 export interface Setting {
@@ -18,6 +19,7 @@ export class Refusal extends Error {
   constructor(
     public readonly setting: Setting,
     message: string,
+    public readonly topic?: Topic,
   ) {
     super(message);
   }
@@ -28,6 +30,14 @@ export const OWN_ROUTES = "give the service the property routes instead";
 
 /** The fix for a login that the routers cannot carry out. */
 export const OWN_LOGIN = "give the service the property routes, with password, htpasswd or cidrs";
+
+/** A refusal that ends with the usual fix. */
+export function orRoutes(setting: Setting, text: string, fix = OWN_ROUTES): Refusal {
+  return new Refusal(setting, `${text}, or ${fix}`, "routes");
+}
+
+/** The same for a login. */
+export const orLogin = (setting: Setting, text: string) => orRoutes(setting, text, OWN_LOGIN);
 
 /** Settings by their keys, whose case does not count. A later one replaces an earlier one. */
 export class Settings {
@@ -89,8 +99,7 @@ export class Settings {
   /** @throws Refusal if a key is not one of these */
   public only(keys: RegExp): void {
     const other = this.all.find(({ key }) => key !== "" && !keys.test(key.toLowerCase()));
-    if (other !== undefined)
-      throw new Refusal(other, `the cluster's router has no such setting; remove it, or ${OWN_ROUTES}`);
+    if (other !== undefined) throw orRoutes(other, "the cluster's router has no such setting; remove it");
   }
 }
 

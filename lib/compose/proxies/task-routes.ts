@@ -2,7 +2,10 @@ import { Fn } from "cdktf";
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
 import { defined } from "../planning/service";
-import type { PlannedRoute } from "./planned-routes";
+import { NOBODY, type PlannedRoute } from "./planned-routes";
+import type { ComposeServiceOptions } from "../planning/compose-service-options";
+import type { PlannedService } from "../planning/plan";
+import { commonNetworks } from "./values";
 
 /**
  * The property `routes` for planned routes, with Terraform values in place of their secrets.
@@ -38,4 +41,28 @@ export function taskRoutes(
       responseHeaders: headers(route.responseHeaders),
     });
   });
+}
+
+type Options = Readonly<Record<string, ComposeServiceOptions>>;
+
+/** Gives the networks to each route of the program that has none. */
+export function withDefaultNetworks(options: Options, networks: string[] | undefined): Options {
+  if (networks === undefined) return options;
+  const entries = Object.entries(options).map(([name, one]) => {
+    const routes = one.routes?.map((route) => ({ ...route, cidrs: route?.cidrs ?? networks }));
+    return [name, { ...one, routes }] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Narrows the routes from a proxy's settings. A visitor must be in the networks, and in those that the proxy allows. */
+export function withinNetworks(services: PlannedService[], networks: string[] | undefined): PlannedService[] {
+  if (networks === undefined) return services;
+  return services.map((service) => ({
+    ...service,
+    routes: service.routes.map((planned) => {
+      const common = planned.route.cidrs ? commonNetworks(planned.route.cidrs, networks) : networks;
+      return { ...planned, route: { ...planned.route, cidrs: common.length > 0 ? common : NOBODY } };
+    }),
+  }));
 }

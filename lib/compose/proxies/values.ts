@@ -4,7 +4,7 @@ import { HTPASSWD_LINE } from "../../contracts/router";
 import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
 import { cidrContains, cidrOf, formatCidr, parseNetwork } from "../../contracts/ipv4";
 import { formatIpv6Prefix, ipv6Prefix } from "../../network/ipv6";
-import { OWN_ROUTES, Refusal, type Setting } from "./settings";
+import { orRoutes, Refusal, type Setting } from "./settings";
 
 const MOST_USERS = 100;
 const MOST_NETWORKS = 1000;
@@ -14,14 +14,14 @@ export function hostFrom(text: string, origin: Setting): string {
   const rule = brokenRule("host", text);
   if (rule === undefined) return text.toLowerCase();
   const fix = origin.tree.template === undefined ? "correct it" : "check that .env sets its variables";
-  throw new Refusal(origin, `a host must be ${rule}; ${fix}, or ${OWN_ROUTES}`);
+  throw orRoutes(origin, `a host must be ${rule}; ${fix}`);
 }
 
 /** A path without patterns. */
 export function pathFrom(text: string, origin: Setting): string {
   const rule = brokenRule("path", text);
   if (rule === undefined) return text;
-  throw new Refusal(origin, `must have ${rule}; correct it, or ${OWN_ROUTES}`);
+  throw orRoutes(origin, `must have ${rule}; correct it`);
 }
 
 /** The number of a port. */

@@ -1,7 +1,20 @@
 /** Every key at the top of a Compose file, with its shape and what becomes of it. */
-import { carried, idle, missed, refused } from "./key-fates";
+import {
+  carried,
+  flag,
+  idle,
+  listOf,
+  mappingOf,
+  missed,
+  object,
+  oneOrMore,
+  orText,
+  path,
+  refused,
+  type Shape,
+  text,
+} from "./shapes";
 import { SERVICE } from "./service-keys";
-import { flag, listOf, mappingOf, object, oneOrMore, orText, path, type Shape, text } from "./shapes";
 import { membersOf } from "./tree";
 
 const LABELS = idle("labels", "no tool reads them");

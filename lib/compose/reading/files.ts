@@ -6,11 +6,23 @@ import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
 import { Fatal, Findings, Unreadable } from "./findings";
 import { withKeptFolders } from "./kept-folders";
-import { mapMembers } from "./map-members";
+import {
+  allIn,
+  derived,
+  entriesOf,
+  find,
+  isList,
+  isMapping,
+  mapMembers,
+  mapServices,
+  membersOf,
+  plain,
+  type Tree,
+  withMember,
+} from "./tree";
 import { merged } from "./merge";
 import { NAME_VARIABLE, withName } from "./project-name";
 import { SERVICE } from "./service-keys";
-import { derived, entriesOf, find, isList, isMapping, membersOf, plain, type Tree, withMember } from "./tree";
 import { interpolated, type Reading } from "./variables";
 import { readYaml } from "./yaml-file";
 
@@ -160,11 +172,6 @@ export function withContexts(document: Tree, folder: string): Tree {
   });
 }
 
-/** Changes each service of a document, and removes those for which the function gives nothing. */
-export function mapServices(document: Tree, change: (service: Tree, name: string) => Tree | undefined): Tree {
-  return mapMembers(document, "services", change);
-}
-
 function withExtended(document: Tree, reading: FileReading): Tree {
   const others = new Map<string, Tree>([[document.at.file, document]]);
   const documentOf = (file: string): Tree => {
@@ -184,7 +191,7 @@ function withExtended(document: Tree, reading: FileReading): Tree {
     if (chain.includes(base))
       throw new Unreadable("services extend each other in a circle; remove one", reference.at);
     const whole = extended(base, baseFile, [...chain, base]);
-    reading.budget.spend(reference.at, "values", sizeOf(whole));
+    reading.budget.spend(reference.at, "values", allIn(whole).length);
     return {
       ...(merged(SERVICE, whole, withMember(service, "extends", undefined)) as Tree),
       at: service.at,
@@ -196,8 +203,4 @@ function withExtended(document: Tree, reading: FileReading): Tree {
       extended(service, document.at.file, [service]),
     ),
   );
-}
-
-function sizeOf(tree: Tree): number {
-  return [...membersOf(tree).values(), ...entriesOf(tree)].reduce((sum, part) => sum + sizeOf(part), 1);
 }

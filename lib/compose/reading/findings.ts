@@ -11,6 +11,15 @@ import { UsedVariables } from "./used-variables";
  */
 export type Level = "refused" | "warning" | "decided" | "no effect";
 
+/**
+ * The kind of a finding, for code that treats it specially.
+ *
+ * - `mount`: a bind is refused. With `upload`, the user may upload it instead, and with `consent` only its size is in the way.
+ * - `routes`: the service's own `routes` would lift it, and with `all routes` those of all services behind the proxy.
+ * - `challenge`: a certificate authority cannot reach the proxy.
+ */
+export type Topic = "mount" | "upload" | "consent" | "routes" | "all routes" | "challenge";
+
 /** Something that a user must know about a part of a Compose file. */
 export interface Finding {
   readonly level: Level;
@@ -18,6 +27,7 @@ export interface Finding {
   readonly path: Path;
   /** The reason, and after a semicolon what to write instead. */
   readonly text: string;
+  readonly topic?: Topic;
 }
 
 /** A value that Compose would refuse too. The reading goes on with the next one. */
@@ -52,14 +62,14 @@ export class Findings {
     return this.all.some(({ level }) => level === "refused");
   }
 
-  public add(level: Level, at: Place, path: Path, text: string): void {
+  public add(level: Level, at: Place, path: Path, text: string, topic?: Topic): void {
     // Below the key of a service, a name may come from a list with variables.
     const steps = path.map((step, index) =>
       index > 2 && typeof step === "string" ? this.hidden.hide(step, path.slice(0, 3)) : step,
     );
     // Without a line, the file may not exist, and its name may be any value.
     const place = at.line > 0 ? at : { ...at, file: this.hidden.hide(at.file) };
-    this.all.push({ level, at: place, path: steps, text: this.hidden.hide(text, path) });
+    this.all.push({ level, at: place, path: steps, text: this.hidden.hide(text, path), topic });
   }
 
   /** Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`. */

@@ -4,8 +4,7 @@
  */
 import { statsOf } from "../../private/file-stats";
 import type { Findings } from "./findings";
-import { mapMembers } from "./map-members";
-import { entriesOf, find, isList, type Path, type Tree, withMember } from "./tree";
+import { entriesOf, find, isList, mapMembers, type Path, type Tree, withMember } from "./tree";
 
 /**
  * Gives the volumes and mounts of a document their stored folders. A synth cannot know whether there is data in them.

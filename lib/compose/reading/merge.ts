@@ -1,5 +1,5 @@
-import { anything, keyOf, type Shape } from "./shapes";
-import { isList, isMapping, membersOf, type Tree } from "./tree";
+import { anything, type Shape } from "./shapes";
+import { isList, isMapping, membersOf, own, type Tree } from "./tree";
 
 /**
  * Lays a value over an earlier one, as for several files and for `extends`. Both are in their long form.
@@ -14,7 +14,7 @@ export function merged(shape: Shape, earlier: Tree | undefined, later: Tree): Tr
   if (isMapping(value)) {
     const members = new Map(membersOf(base));
     for (const [name, one] of value) {
-      const member = merged(shape.each ?? keyOf(shape.keys, name)?.shape ?? anything, members.get(name), one);
+      const member = merged(shape.each ?? own(shape.keys, name)?.shape ?? anything, members.get(name), one);
       if (member === undefined) members.delete(name);
       else members.set(name, member);
     }

@@ -1,5 +1,5 @@
 import type { Service } from "./model";
-import { find, membersOf, plain, type Tree } from "./tree";
+import { type Path } from "./tree";
 
 /** A service that another one depends on. */
 export interface Need {
@@ -7,24 +7,26 @@ export interface Need {
   readonly isRequired: boolean;
   /** Whether it must be healthy or have completed, and not only have started. */
   readonly isAwaited: boolean;
+  /** The key of the service that names it. */
+  readonly path: Path;
 }
 
-/** The dependencies of each service of a project. As under Compose, `links` and `volumes_from` count too. */
-export function needsIn(project: Tree): Map<string, Need[]> {
-  return new Map([...membersOf(find(project, "services"))].map(([name, keys]) => [name, needsOf(keys)]));
-}
-
-function needsOf(service: Tree): Need[] {
-  const keys = (plain(service) ?? {}) as Service;
+/** The dependencies of a service. As under Compose, `links` and `volumes_from` count too. */
+export function needsOf(keys: Service): Need[] {
   const declared = Object.entries(keys.depends_on ?? {}).map(([name, { required, condition }]) => ({
     name,
+    path: ["depends_on", name],
     isRequired: required,
     isAwaited: condition === "service_healthy" || condition === "service_completed_successfully",
   }));
-  const implied = [...(keys.links ?? []), ...(keys.volumes_from ?? [])].map((entry) =>
-    entry.replace(/:.*/s, ""),
-  );
-  return [...declared, ...implied.map((name) => ({ name, isRequired: true, isAwaited: false }))];
+  const implied = (key: "links" | "volumes_from") =>
+    (keys[key] ?? []).map((entry, index) => ({
+      name: entry.replace(/:.*/s, ""),
+      path: [key, index],
+      isRequired: true,
+      isAwaited: false,
+    }));
+  return [...declared, ...implied("links"), ...implied("volumes_from")];
 }
 
 /** These services, and all that they require, directly or not. */

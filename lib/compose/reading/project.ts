@@ -1,17 +1,16 @@
 import { basename } from "node:path";
 import { statsOf } from "../../private/file-stats";
-import { reportAlteredValues } from "./altered-values";
+import { reportAlteredValues, withoutWrappedLines } from "./altered-values";
 import { MOST_SERVICES } from "./budget";
 import { readEnvFile, readRawEnvFile } from "./env-file";
-import { completed, type FileReading, mapServices, parseFile, readFiles, withContexts } from "./files";
+import { completed, type FileReading, parseFile, readFiles, withContexts } from "./files";
 import { Fatal, type Findings } from "./findings";
 import { locate, type ProjectSource } from "./location";
 import type { Service } from "./model";
-import { type Need, needsIn, withRequired } from "./needs";
+import { type Need, needsOf, withRequired } from "./needs";
 import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
-import { entriesOf, find, membersOf, plain, type Tree, withMember } from "./tree";
+import { entriesOf, find, mapServices, membersOf, plain, type Tree, withMember } from "./tree";
 import type { Lookup } from "./variables";
-import { withoutWrappedLines } from "./wrapped-values";
 
 export { filesIn, type ProjectSource } from "./location";
 
@@ -61,7 +60,8 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   const reading = withName({ ...known, parsed, storedName }, declared ?? folderName);
   const { lookup } = reading;
   const whole = withContexts(readFiles(files, reading), folder);
-  const all = [...membersOf(find(whole, "services")).keys()];
+  const services = [...membersOf(find(whole, "services"))];
+  const all = services.map(([name]) => name);
   if (all.length > MOST_SERVICES)
     throw new Fatal(
       `an application must have at most ${MOST_SERVICES} services, got ${all.length}`,
@@ -69,7 +69,7 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
     );
   const active = source.profiles ?? (lookup("COMPOSE_PROFILES") ?? "").split(",").map((one) => one.trim());
   if (!source.profiles) findings.variables.add("COMPOSE_PROFILES", lookup("COMPOSE_PROFILES"), true);
-  const needs = needsIn(whole);
+  const needs = new Map(services.map(([name, keys]) => [name, needsOf(plain(keys) ?? {})]));
   const added = withRequired(source.added ?? [], needs);
   const tree = mapServices(whole, (service, name) =>
     isActive(service, active) || added.has(name) ? withVariables(service, name, reading) : undefined,

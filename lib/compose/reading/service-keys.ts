@@ -1,15 +1,16 @@
 /** Every key of a service, with its shape and what becomes of it. Source: https://github.com/compose-spec/compose-spec */
 import { posix } from "node:path";
-import { carried, idle, missed, refused } from "./key-fates";
-import { labelFiles, labels } from "./label-shapes";
 import {
   anything,
   bytes,
+  carried,
   duration,
   flag,
+  idle,
   integer,
   listOf,
   mappingOf,
+  missed,
   mode,
   number,
   object,
@@ -19,13 +20,23 @@ import {
   orText,
   path,
   refuse,
+  refused,
   resolvePath,
   scalar,
   type Shape,
   text,
   withShortForm,
 } from "./shapes";
-import { command, healthTest, hosts, parseMount, parsePorts, splitVariable } from "./short-forms";
+import {
+  command,
+  healthTest,
+  hosts,
+  labelFiles,
+  labels,
+  parseMount,
+  parsePorts,
+  splitVariable,
+} from "./short-forms";
 import { derived, find, membersOf, type Tree, withMember } from "./tree";
 
 const ROUTES = "[`routes`](compose-proxies.md), from those of Traefik; others have no effect";

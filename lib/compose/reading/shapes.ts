@@ -32,11 +32,6 @@ export interface Key {
 /** The keys of a mapping, by their names. */
 export type Keys = Readonly<Record<string, Key>>;
 
-/** The description of a key, if it is known. */
-export function keyOf(keys: Keys | undefined, name: string): Key | undefined {
-  return own(keys, name);
-}
-
 /** @throws Unreadable that says which form the value must have */
 export function refuse(tree: Tree, form: string): never {
   throw new Unreadable(`must be ${form}, got ${shown(tree)}`);
@@ -173,7 +168,7 @@ export function object(keys: Keys): Shape {
     },
   });
   const shapeOf = (name: string, { value, tag }: Tree): Shape | undefined => {
-    const key = keyOf(keys, name);
+    const key = own(keys, name);
     if (key === undefined) return name.startsWith("x-") ? undefined : unknown(name);
     return value === null && tag !== "!reset" ? undefined : key.shape;
   };
@@ -217,4 +212,28 @@ export function orList(long: Shape, split: (text: string, entry: Tree) => readon
     });
     return { ...tree, value: new Map(members) };
   });
+}
+
+/** A key that is carried out. A key without a text is a part of another one, and has no row of its own in the manual. */
+export function carried(shape: Shape, text = ""): Key {
+  return { shape, text };
+}
+
+/** Keys that do nothing here, and why. */
+export function idle(names: string, text: string, shape = anything): Keys {
+  return withSameFate(names, { shape, level: "no effect", text });
+}
+
+/** Keys that do nothing here, although a service may need them. */
+export function missed(names: string, text: string, shape = anything): Keys {
+  return withSameFate(names, { shape, level: "warning", text: `has no effect: ${text}` });
+}
+
+/** Keys with which a file cannot run: why, and what to write instead. */
+export function refused(names: string, text: string, shape = anything): Keys {
+  return withSameFate(names, { shape, level: "refused", text });
+}
+
+function withSameFate(names: string, key: Key): Keys {
+  return Object.fromEntries(names.split(" ").map((name) => [name, key]));
 }

@@ -1,7 +1,18 @@
 /** The short forms of ports, mounts and hosts. Source: https://docs.docker.com/reference/compose-file/services/ */
 import { Unreadable } from "./findings";
-import { anything, listOf, mappingOf, oneOrMore, refuse, type Shape, text, withShortForm } from "./shapes";
-import { derived, isList, isMapping, type Tree } from "./tree";
+import {
+  anything,
+  listOf,
+  mappingOf,
+  oneOrMore,
+  orList,
+  path,
+  refuse,
+  type Shape,
+  text,
+  withShortForm,
+} from "./shapes";
+import { derived, entriesOf, isList, isMapping, type Tree } from "./tree";
 import type { Reading } from "./variables";
 import { splitWords } from "./words";
 
@@ -125,3 +136,20 @@ export const hosts: Shape = withShortForm(listOf(hostLine), (tree, at, reading) 
   );
   return { ...tree, value: lines };
 });
+
+/** Labels of a wrong form stay as they are, because live applications may have them. They are refused where they would give routes. */
+function onlyIf(isValid: (tree: Tree) => boolean, shape: Shape): Shape {
+  return { ...shape, read: (tree, ...rest) => (isValid(tree) ? shape.read(tree, ...rest) : tree) };
+}
+
+const isText = ({ value }: Tree) => typeof value === "string" && /^[^=]/.test(value);
+const areTexts = (tree: Tree) => isList(tree.value) && entriesOf(tree).every(isText);
+
+/** The key `labels`, as a mapping. */
+export const labels = onlyIf(
+  (tree) => isMapping(tree.value) || areTexts(tree),
+  orList(mappingOf(anything), splitVariable),
+);
+
+/** The key `label_file`, as a list of absolute paths. */
+export const labelFiles = onlyIf((tree) => isText(tree) || areTexts(tree), oneOrMore(listOf(path)));

@@ -102,3 +102,33 @@ export function own<Value>(
     ? members[name]
     : undefined;
 }
+
+/** The members or entries of a value, each with the step of a path that leads to it. */
+export function partsOf(tree: Tree): [step: string | number, part: Tree][] {
+  return [...membersOf(tree), ...entriesOf(tree).entries()];
+}
+
+/** A value and all that is within it. */
+export function allIn(tree: Tree): Tree[] {
+  return [tree, ...partsOf(tree).flatMap(([, part]) => allIn(part))];
+}
+
+/** Changes each member of the mapping at a key, and removes those for which the function gives nothing. */
+export function mapMembers(
+  tree: Tree,
+  key: string,
+  change: (member: Tree, name: string) => Tree | undefined,
+): Tree {
+  const mapping = find(tree, key);
+  if (mapping === undefined || !isMapping(mapping.value)) return tree;
+  const changed = [...mapping.value].flatMap(([name, member]) => {
+    const result = change(member, name);
+    return result === undefined ? [] : [[name, result] as const];
+  });
+  return withMember(tree, key, { ...mapping, value: new Map(changed) });
+}
+
+/** Changes each service of a document, and removes those for which the function gives nothing. */
+export function mapServices(document: Tree, change: (service: Tree, name: string) => Tree | undefined): Tree {
+  return mapMembers(document, "services", change);
+}

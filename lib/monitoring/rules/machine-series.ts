@@ -34,10 +34,13 @@ export const MACHINE_SERIES: readonly Recording[] = [
       `count(mesos_up{job='${MASTERS_JOB}'}) unless on () mesos_master_elected == 1 ` +
       `or masters:leaderless and on () up{job='${MASTERS_JOB}'} == 0`,
   },
-  ofAgents("agent:cpu:ratio", `1 - ${cpuTime("{mode='idle'}")} / ${cpuTime("")}`),
-  ofAgents("agent:memory:ratio", "1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes"),
+  { record: "agent:cpu:ratio", expr: byAgent(`1 - ${cpuTime("{mode='idle'}")} / ${cpuTime("")}`) },
+  {
+    record: "agent:memory:ratio",
+    expr: byAgent("1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes"),
+  },
   held("agent:disk:ratio", byAgent(diskRatio())),
-  ofAgents("agent:booted:seconds", "node_boot_time_seconds"),
+  { record: "agent:booted:seconds", expr: byAgent("node_boot_time_seconds") },
   reserved("cpus", 0.1),
   reserved("mem", 32),
 ];
@@ -75,10 +78,6 @@ function diskRatio(): string {
 
 function byAgent(query: string): string {
   return `max by (agent) ((${query}) * on (instance) group_left (agent) agent:exporter)`;
-}
-
-function ofAgents(record: string, query: string): Recording {
-  return { record, expr: byAgent(query) };
 }
 
 /**

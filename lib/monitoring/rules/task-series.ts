@@ -23,7 +23,7 @@ const SCALED_SERIES: readonly Recording[] = [
 
 /** Series with what the program declares about its tasks. */
 export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
-  const fact = (record: string, labels: Record<string, string>, expr = "vector(1)") => ({
+  const fact = (record: string, labels: Recording["labels"], expr = "vector(1)") => ({
     record,
     expr,
     labels,

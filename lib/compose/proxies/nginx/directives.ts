@@ -51,6 +51,7 @@ export function withDirectives(before: Answer, file: MountedFile, ignore: (origi
       throw new Refusal(
         origin,
         `the cluster's router cannot carry out this directive of nginx; remove it, or ${OWN_LOGIN} if it needs them`,
+        "routes",
       );
   }
   return answer;

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { MountedFile } from "../mounted-files";
 import type { Answer, Surroundings } from "../proxy-rule";
-import { OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";
+import { orLogin, OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";
 import { networksFrom, usersFrom } from "../values";
 import { withDirectives } from "./directives";
 
@@ -26,9 +26,9 @@ export class HostFiles {
     const logins = files.below(`${ROOT}/htpasswd`);
     const mount = files.originOf(`${ROOT}/htpasswd`);
     if (mount !== undefined && !logins.some((file) => isLogin(file, served)))
-      throw new Refusal(
+      throw orLogin(
         mount,
-        `the logins in ${ROOT}/htpasswd are not on this computer; put them beside the Compose file, remove the mount, or ${OWN_LOGIN}`,
+        `the logins in ${ROOT}/htpasswd are not on this computer; put them beside the Compose file, remove the mount`,
       );
     refuseUnseenRules(around);
     const hosts = files.below(`${ROOT}/vhost.d`);
@@ -54,6 +54,7 @@ export class HostFiles {
       throw new Refusal(
         files.originOf(authority) as Setting,
         `its ca.crt asks for client certificates, which the cluster's router does not check; ${OWN_LOGIN}`,
+        "routes",
       );
   }
 
@@ -105,11 +106,12 @@ function refuseUnseenRules({ files }: Surroundings): void {
     throw new Refusal(
       replaced,
       "it replaces the proxy's configuration, and may have a login; remove it, or give the services the property routes",
+      "all routes",
     );
   const unseen = files.filledElsewhere(`${ROOT}/vhost.d`);
   if (unseen !== undefined)
-    throw new Refusal(
+    throw orLogin(
       unseen,
-      `the files in ${ROOT}/vhost.d may limit access, and are not on this computer; put them beside the Compose file, remove the mount, or ${OWN_LOGIN}`,
+      `the files in ${ROOT}/vhost.d may limit access, and are not on this computer; put them beside the Compose file, remove the mount`,
     );
 }

@@ -9,8 +9,8 @@ import { publicPorts, reaches } from "../recognition";
 import {
   flattened,
   listOf,
+  orRoutes,
   OWN_LOGIN,
-  OWN_ROUTES,
   Refusal,
   type Setting,
   Settings,
@@ -156,7 +156,7 @@ function locationsOf(service: ComposeService, around: Surroundings): Location[] 
   if (origin === undefined) return [];
   const clients = around.labelsOf(service).find(/nginx-proxy\.ssl_verify_client$/);
   if (clients !== undefined && clients.value !== "off")
-    throw new Refusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`);
+    throw new Refusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`, "routes");
   const own = new Settings(
     variables.all
       .filter(({ key }) => key.startsWith("VIRTUAL_"))
@@ -216,6 +216,6 @@ function multiports(origin: Setting, { files }: Surroundings): (readonly [string
     );
   } catch (error) {
     if (!(error instanceof Fatal)) throw error;
-    throw new Refusal(origin, `must be a mapping of hosts in YAML or JSON; correct it, or ${OWN_ROUTES}`);
+    throw orRoutes(origin, "must be a mapping of hosts in YAML or JSON; correct it");
   }
 }

@@ -48,6 +48,7 @@ export function configurationOf(proxy: ComposeService, files: MountedFiles): Con
     throw new Refusal(
       other,
       `only labels and files can be read, and this provider may add a login; remove it, or ${FIX}`,
+      "all routes",
     );
   return {
     fixed,
@@ -62,6 +63,7 @@ function flagsOf({ tree }: ComposeService): Setting[] {
     throw new Refusal(
       settingOf("command", program),
       `Traefik's settings cannot be read from a script; list its flags in command, or ${FIX}`,
+      "all routes",
     );
   const lists = new Map<string, string>();
   return words.flatMap((word, index) => {
@@ -82,6 +84,7 @@ function namedFile(name: Setting, files: MountedFiles): MountedFile[] {
   throw new Refusal(
     name,
     `this file may have a login, but is not on this computer; mount it from beside the Compose file, or ${FIX}`,
+    "all routes",
   );
 }
 
@@ -107,6 +110,7 @@ function settingsIn({ path, text, tree }: MountedFile, { budget }: MountedFiles)
     throw new Refusal(
       origin,
       `Traefik's settings must be valid YAML or TOML, without templates; correct them, or ${FIX}`,
+      "all routes",
     );
   }
 }

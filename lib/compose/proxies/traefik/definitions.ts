@@ -2,7 +2,7 @@
 import { mostReplicasOf } from "../../planning/resources";
 import type { ComposeService } from "../../planning/service";
 import type { Surroundings } from "../proxy-rule";
-import { isWritten, listOf, OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, Settings } from "../settings";
+import { isWritten, listOf, orLogin, orRoutes, Refusal, type Setting, Settings } from "../settings";
 import { portFrom } from "../values";
 import type { Step } from "./middlewares";
 
@@ -86,9 +86,9 @@ export class Definitions {
     if (found !== undefined) return found.service ? found : this.byUrl(found.settings);
     const usual = `${from.service?.name}-${this.around.projectName}`.replace(/_/g, "-");
     if (name.value.replace(/@docker$/, "") === usual) return { ...from, settings: new Settings() };
-    throw new Refusal(
+    throw orRoutes(
       name,
-      `nothing defines this service; add the label traefik.http.services.NAME.loadbalancer.server.port, or ${OWN_ROUTES}`,
+      "nothing defines this service; add the label traefik.http.services.NAME.loadbalancer.server.port",
     );
   }
 
@@ -182,8 +182,8 @@ function quoted(name: string, list: Setting): string {
 }
 
 function undefinedMiddleware(name: string, list: Setting): Refusal {
-  return new Refusal(
+  return orLogin(
     list,
-    `${quoted(name, list)} may be a login, and no label or mounted file defines it; define it with labels, or ${OWN_LOGIN}`,
+    `${quoted(name, list)} may be a login, and no label or mounted file defines it; define it with labels`,
   );
 }

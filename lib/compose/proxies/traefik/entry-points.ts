@@ -1,7 +1,7 @@
 /** Finds out who reaches a router of Traefik, and by which protocol. */
 import type { ComposeService } from "../../planning/service";
 import { isEverywhere, publicPorts } from "../recognition";
-import { OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, Settings } from "../settings";
+import { orLogin, orRoutes, OWN_LOGIN, Refusal, type Setting, Settings } from "../settings";
 import type { Configuration } from "./configuration";
 
 /** A protocol by which everybody reaches a router. */
@@ -57,6 +57,7 @@ export class EntryPoints {
       throw new Refusal(
         router.get("entrypoints") ?? (router.first as Setting),
         "its entry point has a port of its own, but routes have only 80 and 443; give the service the property routes, which may be [], and publishedPorts",
+        "routes",
       );
     return [true, false].flatMap((hasTls) => {
       const own = used
@@ -89,9 +90,9 @@ export class EntryPoints {
     }
     const found = names.flatMap((name) => this.points.get(name.toLowerCase()) ?? []);
     if (found.length > 0) return found;
-    throw new Refusal(
+    throw orRoutes(
       router.get("entrypoints") as Setting,
-      `the proxy has no such entry point; correct the name, or ${OWN_ROUTES}`,
+      "the proxy has no such entry point; correct the name",
     );
   }
 
@@ -104,6 +105,7 @@ export class EntryPoints {
     throw new Refusal(
       router.get("entrypoints") as Setting,
       `the proxy is not in the file, and this entry point may be private; if it is public, write web or websecure, or else ${OWN_LOGIN}`,
+      "routes",
     );
   }
 
@@ -111,13 +113,17 @@ export class EntryPoints {
     const name = option?.value.toLowerCase().replace(/@file$/, "") || "default";
     const options = this.tlsOptions.get(name);
     if (options === undefined && name !== "default")
-      throw new Refusal(
+      throw orLogin(
         option as Setting,
-        `these options may ask for client certificates, and no file of the proxy has them; remove them, or ${OWN_LOGIN}`,
+        "these options may ask for client certificates, and no file of the proxy has them; remove them",
       );
     const clients = options?.find(/^clientauth\./);
     if (clients !== undefined && options?.get("clientauth.clientauthtype")?.value !== "NoClientCert")
-      throw new Refusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`);
+      throw new Refusal(
+        clients,
+        `the cluster's router checks no client certificates; ${OWN_LOGIN}`,
+        "routes",
+      );
   }
 }
 

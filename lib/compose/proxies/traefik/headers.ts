@@ -1,7 +1,7 @@
 /** The middleware `headers`: https://doc.traefik.io/traefik/middlewares/http/headers/ */
 import { headersProblem } from "../../../mesos/workloads/task-properties/route-changes";
 import type { Answer } from "../proxy-rule";
-import { isWritten, OWN_ROUTES, Refusal, type Setting, type Settings } from "../settings";
+import { isWritten, orRoutes, Refusal, type Setting, type Settings } from "../settings";
 
 /** The header of each option. A switch has a fixed value. */
 const OPTIONS: Readonly<Record<string, readonly [header: string, value?: string]>> = {
@@ -38,10 +38,7 @@ export function withHeaders(before: Answer, options: Settings, host: string | un
   options.only(KNOWN);
   const forced = options.flag("sslforcehost") ? options.get("sslhost") : undefined;
   if (forced !== undefined && forced.value.toLowerCase() !== host)
-    throw new Refusal(
-      forced,
-      `it redirects to another host; write that with redirectregex, or ${OWN_ROUTES}`,
-    );
+    throw orRoutes(forced, "it redirects to another host; write that with redirectregex");
   const custom = (key: string) => options.below(key).all.filter((one) => one.key !== "");
   // People set the last two for WebSockets, which work without them.
   const request = custom("customrequestheaders").filter(({ key }) => !/^(?:connection|upgrade)$/i.test(key));

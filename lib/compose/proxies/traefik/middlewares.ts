@@ -5,7 +5,7 @@ import { own } from "../../reading/tree";
 import type { Match } from "../matches";
 import type { MountedFiles } from "../mounted-files";
 import type { Answer } from "../proxy-rule";
-import { OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, type Settings } from "../settings";
+import { orLogin, orRoutes, OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, type Settings } from "../settings";
 import { networksFrom, pathFrom, usersFrom } from "../values";
 import { withHeaders } from "./headers";
 import { redirectionOf } from "./redirect-regex";
@@ -60,9 +60,9 @@ const MIDDLEWARES: Readonly<Record<string, Middleware>> = {
     const file = options.get("usersfile");
     const text = file ? files.read(posix.resolve("/", file.value))?.text : "";
     if (text === undefined)
-      throw new Refusal(
+      throw orLogin(
         file as Setting,
-        `the users of this login are not on this computer; list them in basicauth.users, or ${OWN_LOGIN}`,
+        "the users of this login are not on this computer; list them in basicauth.users",
       );
     const htpasswd = usersFrom([...text.split("\n"), ...options.list("users")], origin);
     if ((before.htpasswd ?? htpasswd) !== htpasswd)
@@ -104,10 +104,7 @@ const MIDDLEWARES: Readonly<Record<string, Middleware>> = {
 
 function refuseAfterChange(origin: Setting, { taskPath }: Answer): void {
   if (taskPath !== undefined)
-    throw new Refusal(
-      origin,
-      `it follows a middleware that changes the path; put it before that one, or ${OWN_ROUTES}`,
-    );
+    throw orRoutes(origin, "it follows a middleware that changes the path; put it before that one");
 }
 
 /** @throws Refusal if the routers have nothing like this middleware */
@@ -124,6 +121,7 @@ export function middlewareOf({ kind, origin }: Step): Middleware {
     /auth|plugin|cert/.test(kind)
       ? `the cluster's router cannot carry out this login or check, and without it the service would be open; use basicauth, or ${OWN_LOGIN}`
       : `the cluster's router has no such middleware; if the service can do without it, remove it from its router, or ${OWN_ROUTES}`,
+    "routes",
   );
 }
 

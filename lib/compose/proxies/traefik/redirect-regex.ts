@@ -2,7 +2,7 @@
 import { groupsOf, LOCATION, PATTERN_RULE } from "../../../mesos/workloads/task-properties/route-changes";
 import { brokenRule } from "../../../mesos/workloads/task-properties/route-checks";
 import type { RouteRedirect } from "../../../mesos/workloads/task-properties/task-route";
-import { OWN_ROUTES, Refusal, type Setting, type Settings } from "../settings";
+import { orRoutes, Refusal, type Setting, type Settings } from "../settings";
 
 /** A reference to a group, as Go writes it. */
 const GROUP = /\$(?:\{(\d)\}|(\d)(?!\w))/g;
@@ -51,8 +51,7 @@ function wholeUrl(regex: Setting, replacement: string): Pick<RouteRedirect, "pat
   const after = !hasChoice && /(?<!\\)(?:\$|\.[*+]\)?)$/.test(value) ? "" : "(.*)";
   const pattern = `${before}${hasChoice ? `(?:${value})` : value}${after}`;
   const [own, all] = [groupsOf(value), groupsOf(pattern)];
-  if (own === undefined || all === undefined)
-    throw new Refusal(regex, `must be ${PATTERN_RULE}; simplify it, or ${OWN_ROUTES}`);
+  if (own === undefined || all === undefined) throw orRoutes(regex, `must be ${PATTERN_RULE}; simplify it`);
   const middle = replacement.replace(GROUP, (_, braced, bare) => {
     const group = Number(braced ?? bare);
     return group > own ? "" : `$${group + (before ? 1 : 0)}`;

@@ -97,6 +97,7 @@ class Routers {
       throw new Refusal(
         extra,
         `an application must have at most ${MOST_ROUTERS} routers, got ${routers.length}; ${OWN_ROUTES}`,
+        "routes",
       );
     const rules = routers.flatMap(
       ({ router, source }) => attempt(source.service, () => this.rulesOf(router, source)) ?? [],

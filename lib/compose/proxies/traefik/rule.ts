@@ -1,5 +1,5 @@
 import { EVERYTHING, type Match, shared } from "../matches";
-import { OWN_ROUTES, Refusal, type Setting } from "../settings";
+import { orRoutes, OWN_ROUTES, Refusal, type Setting } from "../settings";
 import { hostFrom, pathFrom } from "../values";
 import { evaluate } from "./expression";
 
@@ -22,6 +22,7 @@ export function matchesOf(rule: Setting): Match[] {
     throw new Refusal(
       rule,
       `must have at most ${MOST_MATCHES} pairs of a host and a path, got more; ${OWN_ROUTES}`,
+      "routes",
     );
   };
   const matches = evaluate<Match[]>(rule, {
@@ -51,14 +52,11 @@ function matcher(name: string, text: string, rule: Setting): Match[] {
     case "pathprefix":
       return [{ path: pathFrom(text, rule), isExact: name === "path" }];
     case "clientip":
-      throw new Refusal(
-        rule,
-        `a route cannot be chosen by ClientIP; use the middleware ipallowlist, or ${OWN_ROUTES}`,
-      );
+      throw orRoutes(rule, "a route cannot be chosen by ClientIP; use the middleware ipallowlist");
     default:
-      throw new Refusal(
+      throw orRoutes(
         rule,
-        `a route is chosen only by Host, HostRegexp, Path and PathPrefix; remove the other matchers, or ${OWN_ROUTES}`,
+        "a route is chosen only by Host, HostRegexp, Path and PathPrefix; remove the other matchers",
       );
   }
 }
@@ -69,8 +67,5 @@ function hostsLike(pattern: string, rule: Setting): (string | undefined)[] {
   const [, optional, host] = /^(?:\(([\w.-]+)\)\?)?((?:\*\.)?[\w.-]+)$/.exec(simple) ?? [];
   if (host !== undefined)
     return [host, ...(optional ? [optional + host] : [])].map((one) => hostFrom(one, rule));
-  throw new Refusal(
-    rule,
-    `HostRegexp must match all names, or all below one domain; list the names with Host, or ${OWN_ROUTES}`,
-  );
+  throw orRoutes(rule, "HostRegexp must match all names, or all below one domain; list the names with Host");
 }

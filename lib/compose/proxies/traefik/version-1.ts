@@ -1,5 +1,5 @@
 /** Gives the settings of Traefik 1 the names of its successors: https://doc.traefik.io/traefik/v1.7/configuration/backends/docker/ */
-import { listOf, OWN_ROUTES, Refusal, type Setting, Settings } from "../settings";
+import { listOf, orRoutes, Refusal, type Setting, Settings } from "../settings";
 
 type Renaming = readonly (readonly [RegExp, string])[];
 
@@ -43,6 +43,7 @@ export function staticFromV1(given: readonly Setting[]): { fixed: Settings; dyna
     throw new Refusal(
       unknown,
       "of Traefik 1, only entry points and labels are read; remove it, or give the services the property routes",
+      "all routes",
     );
   const [fixed, dynamic]: [Setting[], Setting[]] = [all.all, []];
   const defaults = all.list("defaultentrypoints").map((name) => name.toLowerCase());
@@ -138,10 +139,7 @@ function ruleFromV1(rule: Setting): { text: string; changes: Setting[] } {
   for (const part of rule.value.split(";").filter((one) => one.trim() !== "")) {
     const [, name, value = ""] = /^\s*(\w+)\s*:([^`]*)$/.exec(part) ?? [];
     if (name === undefined)
-      throw new Refusal(
-        rule,
-        `must look like Host:example.com;PathPrefix:/api; correct it, or ${OWN_ROUTES}`,
-      );
+      throw orRoutes(rule, "must look like Host:example.com;PathPrefix:/api; correct it");
     if (/strip$/i.test(name)) changes.unshift({ ...rule, key: "stripprefix.prefixes", value });
     if (/^addprefix$/i.test(name)) changes.push({ ...rule, key: "addprefix.prefix", value: value.trim() });
     else calls.push(`${name.replace(/strip$/i, "")}(\`${listOf({ ...rule, value }).join("`,`")}\`)`);

@@ -1,5 +1,6 @@
 import { MachineImage } from "../../machine/machine-image";
 import { oneOf } from "./kinds";
+import { Protection } from "../../mesos/workloads/task-properties/protection-options";
 
 /** The image of each value of the setting `machineSystem`. */
 const IMAGES = {
@@ -24,4 +25,20 @@ export const MACHINE_SYSTEM = oneOf(Object.keys(IMAGES));
 export function machineImageOf(system: string, imageId = ""): MachineImage {
   const published = IMAGES[system as keyof typeof IMAGES]();
   return imageId === "" ? published : MachineImage.fromId(imageId, published.sshUser);
+}
+
+/** The property for each value of the setting `protection`. */
+const VALUES: Readonly<Record<string, Protection | undefined>> = {
+  default: undefined,
+  off: Protection.OFF,
+  report: Protection.REPORT,
+  enforce: Protection.ENFORCE,
+};
+
+/** The kind of that setting. */
+export const PROTECTION = oneOf(Object.keys(VALUES));
+
+/** The cluster's property; undefined for its default. */
+export function protectionOf({ protection }: { readonly protection: string }): Protection | undefined {
+  return VALUES[protection];
 }
