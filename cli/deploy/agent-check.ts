@@ -1,5 +1,5 @@
 /** Parts of plans around the resource that stops a deploy if no agent has the present format. */
-import { type Template } from "../../client/stacks/template";
+import type { Template } from "../../client/stacks/template";
 import type { Plan } from "../../client/terraform/plan";
 import { blockOf, dependenciesOf, withDependents } from "./part/dependencies";
 

@@ -7,7 +7,7 @@ import { outputsInLocalState } from "../../client/stacks/local-state";
 import { outputsOf, type Plan } from "../../client/terraform/plan";
 import { jsonIn, runTerraform } from "../../client/terraform/run-terraform";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
-import { type MachineOutput } from "../../lib/contracts/output-format";
+import type { MachineOutput } from "../../lib/contracts/output-format";
 
 /** The clusters in the outputs that the last deploy of a stack has left. */
 export async function deployedClusters(

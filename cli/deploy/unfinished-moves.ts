@@ -7,7 +7,7 @@ import { leftRemark } from "../../client/cluster/left-tasks";
 import { ownOutputs, type StackOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import { outputsInLocalState } from "../../client/stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../client/stacks/stack-files";
-import { type Block } from "../../client/stacks/template";
+import type { Block } from "../../client/stacks/template";
 import { progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { deployedClusters } from "./deployed-clusters";

@@ -19,9 +19,8 @@ import {
   OLD_LABELS,
   VALUES_MARK,
 } from "./definitions";
-import type { StoredTask } from "./facts";
-import { type OldCluster } from "./plan";
-import { type DeclaredTask } from "./program";
+import type { OldCluster, StoredTask } from "./facts";
+import type { DeclaredTask } from "./program";
 
 /** A task before and after the migration. */
 export interface Pair {

@@ -5,6 +5,8 @@
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import type { Pin } from "../../lib/contracts/pin-format";
 import type { Policy } from "../../lib/contracts/policy-format";
+import type { ProgramStack } from "./program";
+import type { StoredState } from "./state";
 
 /** The tasks and containers of a cluster. */
 export interface Facts {
@@ -97,4 +99,29 @@ export function archiveName({ id }: Pick<Container, "id">, path: string): string
 /** The path of that file on its agent. */
 export function archivePath({ container, path }: { container: Container; path: string }): string {
   return `${MIGRATION_FOLDER}/${archiveName(container, path)}`;
+}
+
+/**
+ * What is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,
+ * or `nothing` if another stack has migrated the cluster.
+ */
+export type Renewal = "machines" | "launcher" | "nothing";
+
+/** A stack in an earlier format. */
+export interface OldStack extends ProgramStack {
+  readonly state: StoredState;
+}
+
+/** An old cluster, with the stacks that create or use it. */
+export interface OldCluster {
+  readonly name: string;
+  readonly renewal: Renewal;
+  readonly facts: Facts;
+  readonly stacks: readonly OldStack[];
+  /** Empty until the migration has begun. */
+  readonly journal: readonly string[];
+  /** The tasks that the new launcher has by now, also those of other projects. */
+  readonly migrated: readonly StoredTask[];
+  /** The hosts of the agents that it has now, if these stacks know all. */
+  readonly agents?: readonly string[];
 }

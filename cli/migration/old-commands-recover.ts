@@ -6,9 +6,10 @@ import type { Texts } from "../deploy/summary/changes";
 import { COMMAND } from "../../client/terminal/command-name";
 import { parsed } from "../../lib/contracts/attempt";
 import type { StackRunner } from "../../client/terraform/stack-runner";
+import type { OldStack } from "./facts";
 import { closedGates } from "./gate";
 import { missingLinks } from "./links";
-import { declaredOn, type OldStack } from "./plan";
+import { declaredOn } from "./plan";
 import { instancesIn, storedState, type StoredState } from "./state";
 
 /** The ways in which a recovery differs if the state is old. */

@@ -6,8 +6,8 @@ import { progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import type { OldStack } from "./facts";
 import { closedGates, type Gate, gatesOf, throughGates } from "./gate";
-import type { OldStack } from "./plan";
 import { storedState } from "./state";
 
 /** An old stack in a session. */

@@ -1,9 +1,9 @@
 /** Plans the migration of a cluster from the answers of its machines, wherever an earlier run has left it. */
 import { COMMAND } from "../../client/terminal/command-name";
 import { containerData } from "./container-data";
-import type { Facts } from "./facts";
+import type { Facts, OldCluster, Renewal } from "./facts";
 import { READY } from "./journal";
-import { type ClusterPlan, declaredOn, type OldCluster, planCluster, type Renewal } from "./plan";
+import { type ClusterPlan, declaredOn, planCluster } from "./plan";
 import type { DeclaredTask } from "./program";
 import { hasPresentFormat, isNode, readFacts, storedProgress, type Survey } from "./read-facts";
 

@@ -12,37 +12,12 @@ import {
   type Pair,
   tlsRefusals,
 } from "./differences";
-import type { Facts, StoredTask } from "./facts";
+import type { OldCluster, OldStack, StoredTask } from "./facts";
 import { taskEntry } from "./journal";
 import { missingAccess, missingLinks } from "./links";
-import { type DeclaredTask, declaredTasks, type ProgramStack } from "./program";
+import { type DeclaredTask, declaredTasks } from "./program";
 import { savedData } from "./saved-data";
-import { instancesIn, type StoredState, valueIn } from "./state";
-
-/**
- * What is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,
- * or `nothing` if another stack has migrated the cluster.
- */
-export type Renewal = "machines" | "launcher" | "nothing";
-
-/** A stack in an earlier format. */
-export interface OldStack extends ProgramStack {
-  readonly state: StoredState;
-}
-
-/** An old cluster, with the stacks that create or use it. */
-export interface OldCluster {
-  readonly name: string;
-  readonly renewal: Renewal;
-  readonly facts: Facts;
-  readonly stacks: readonly OldStack[];
-  /** Empty until the migration has begun. */
-  readonly journal: readonly string[];
-  /** The tasks that the new launcher has by now, also those of other projects. */
-  readonly migrated: readonly StoredTask[];
-  /** The hosts of the agents that it has now, if these stacks know all. */
-  readonly agents?: readonly string[];
-}
+import { instancesIn, valueIn } from "./state";
 
 /** What the migration does with a cluster. */
 export interface ClusterPlan extends OldCluster {

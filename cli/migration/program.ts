@@ -1,12 +1,12 @@
 /** Reads what the new program declares for a cluster from its synthesized stacks. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { type PlannedStack } from "../../client/terraform/stack-runner";
+import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Amendment } from "../../lib/contracts/amendment-format";
 import { type DataMount, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
-import { type TaskSummary } from "../../lib/contracts/summary-format";
+import type { TaskSummary } from "../../lib/contracts/summary-format";
 import { taskInfo } from "../../lib/contracts/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { stepInput } from "../../client/stacks/template";

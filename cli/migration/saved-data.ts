@@ -3,9 +3,8 @@ import { VOLUME_TAG } from "../../lib/contracts/aws-tags";
 import { type Block, resourcesOf } from "../../client/stacks/template";
 import type { Copy } from "./container-data";
 import { isWithin } from "./definitions";
-import { archivePath, type Facts } from "./facts";
+import { archivePath, type Facts, type OldCluster } from "./facts";
 import { filledEntry, isFilled, taskEntry } from "./journal";
-import { type OldCluster } from "./plan";
 import type { DeclaredTask } from "./program";
 
 /** The saved folders that are in no volume yet. */

@@ -1,7 +1,7 @@
 /** Runs the scripts in `bin` and other commands on machines, as root. */
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type DeployedCluster } from "../../client/cluster/deployed-cluster";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { onHost } from "../../client/cluster/ssh/run";
 import { feed, startScript, streamOn } from "../../client/cluster/ssh/stream";
 import { progress } from "../../client/terminal/print";

@@ -1,7 +1,7 @@
 /** Finds the settings of the demo shop that a deploy has forgotten, where an old state has no record for Terraform to compare. */
 import { chooseCluster, type StackOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import { type Block, blocksOf, listOf } from "../../client/stacks/template";
-import type { OldStack } from "./plan";
+import type { OldStack } from "./facts";
 import { instancesIn, instancesOfType, type StoredState, valueIn } from "./state";
 
 const RECORD = "Settings";

@@ -13,7 +13,7 @@ import type { PlannedStack, StackRunner } from "../../client/terraform/stack-run
 import { resourcesOf } from "../deploy/summary/changes";
 import type { Pair } from "./differences";
 import { gatesOf, throughGates } from "./gate";
-import { type FoundStack } from "./old-stacks";
+import type { FoundStack } from "./old-stacks";
 import { deletedBy, otherLines } from "./other-edits";
 import type { ClusterPlan } from "./plan";
 import {

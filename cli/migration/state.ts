@@ -1,5 +1,5 @@
 /** Reads resources in a state of any format. */
-import { type StackRunner } from "../../client/terraform/stack-runner";
+import type { StackRunner } from "../../client/terraform/stack-runner";
 
 /** An object of a resource. */
 export interface StoredInstance {

@@ -2,11 +2,12 @@
  * The order of a migration. After an interruption, each step is taken again, unless the journal on the masters shows that a later one has
  * made that harmful.
  */
+import type { OldStack } from "./facts";
 import { filledEntry, isFilled, READY, stackEntry, taskEntry } from "./journal";
-import { type Machines } from "./machines";
-import type { ClusterPlan, OldStack } from "./plan";
+import type { Machines } from "./machines";
+import type { ClusterPlan } from "./plan";
 import { savedFolders } from "./saved-data";
-import { type Stack } from "./stack";
+import type { Stack } from "./stack";
 
 export type MachineWork = Omit<Machines, "cluster">;
 export type StackWork = Omit<Stack, "deployed" | "tryBuilds">;

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
 import { decodeText } from "../../lib/contracts/text-file";
-import { type Template } from "../stacks/template";
+import type { Template } from "../stacks/template";
 
 /** Values for Terraform's variables from the command line. */
 export interface VariableOptions {

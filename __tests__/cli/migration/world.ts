@@ -1,8 +1,7 @@
 /** A model of what the steps of a migration do to a cluster. Each step fails the test if it would lose something at that time. */
 import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import { type Block, stepInput, type Template } from "../../../client/stacks/template";
-import { archiveName, MIGRATION_FOLDER } from "../../../cli/migration/facts";
-import type { OldStack } from "../../../cli/migration/plan";
+import { archiveName, MIGRATION_FOLDER, type OldStack } from "../../../cli/migration/facts";
 import { planSurveyed } from "../../../cli/migration/plan-surveyed";
 import { HALTED } from "../../../cli/migration/journal";
 import { readFacts, type Survey } from "../../../cli/migration/read-facts";

@@ -2,12 +2,12 @@
 import { isStepType } from "../../../client/terraform/plan";
 import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { COMMAND } from "../../../client/terminal/command-name";
-import { type PlannedStack } from "../../../client/terraform/stack-runner";
+import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Summary, summaryLines } from "../summary";
 import { type Change, changesOf, type Texts, triggersOf } from "../summary/changes";
 import { isRolledBack, withMasters } from "../summary/comparison";
 import { storedData } from "../summary/data";
-import { type Answers } from "../summary/declarations";
+import type { Answers } from "../summary/declarations";
 import { isWiped, machinesOf } from "../summary/machines";
 import { nameList } from "../summary/name-list";
 import { hasOtherSpec, isInstalled, type Job, stoppedBy, type Tasks, tasksOf } from "../summary/tasks";

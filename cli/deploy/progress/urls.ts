@@ -9,7 +9,7 @@ import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import { metadataOf } from "../../../client/stacks/resource-metadata";
 import type { Template } from "../../../client/stacks/template";
 import { givenUrl } from "../../../client/terminal/cluster-url";
-import { type TaskSummary } from "../../../lib/contracts/summary-format";
+import type { TaskSummary } from "../../../lib/contracts/summary-format";
 import { isKnown, specIn } from "../summary/specs";
 import type { Site } from "../url-check/site";
 

@@ -2,7 +2,7 @@ import { type Change, isDeleted } from "./changes";
 import { isMaster, isWiped, type Machine } from "./machines";
 import { nameList } from "./name-list";
 import type { ServiceChange } from "./services";
-import type { DataAction, Item } from "./summary";
+import { changing, type DataAction, type Item } from "./summary";
 import type { Volume } from "./volumes";
 
 type DataItem = Item<DataAction>;
@@ -28,12 +28,7 @@ const DATABASE =
 export function storedData(changes: readonly Change[], volumes: readonly Volume[]): DataItem[] {
   const ofVolumes = new Set(volumes.flatMap(({ addresses }) => addresses));
   const stores = changes.filter((one) => one.type in STORES && isDeleted(one) && !ofVolumes.has(one.address));
-  return [
-    ...volumes.flatMap(({ name, cluster, action, detail, addresses }) =>
-      action ? { name, cluster, action, detail, addresses } : [],
-    ),
-    ...stores.map(storeItem),
-  ];
+  return [...changing(volumes), ...stores.map(storeItem)];
 }
 
 /** Whether AWS makes a snapshot of a disk or a database with these values before it deletes it. */

@@ -1,9 +1,9 @@
 /** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/mesos/cluster/hosts/host-removal.ts`. */
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, inputOf, triggersOf } from "./changes";
-import type { Item, MachineAction } from "./summary";
+import type { Candidate, MachineAction } from "./summary";
 
-type Host = Omit<Item, "action"> & { readonly action?: MachineAction; readonly runsTasks?: boolean };
+type Host = Candidate<MachineAction> & { readonly runsTasks?: boolean };
 
 const REMOVAL = /^terraform_data\.(?:[\w-]+_)?(?:Master(\d+)|Agent)Removal_[0-9A-F]{8}(?:\[|$)/;
 

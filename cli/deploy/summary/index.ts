@@ -14,7 +14,7 @@ import { openingLines } from "./openings";
 import { roleItems } from "./role-rights";
 import { routeItems } from "./routes";
 import { serviceChanges } from "./services";
-import type { Summary } from "./summary";
+import { changing, type Summary } from "./summary";
 import { tasksOf } from "./tasks";
 import { type AskedUpload, uploadSummary } from "./uploads";
 import { volumesOf } from "./volumes";
@@ -56,9 +56,7 @@ export function summarize(
   const services = serviceChanges(tasks, { changes, volumes, clusters });
   const { uploads, conflicts, warnings, notes } = uploadSummary(changes, asked);
   const items = {
-    machines: machines.flatMap(({ name, cluster, action, detail, addresses }) =>
-      action ? { name, cluster, action, detail, addresses } : [],
-    ),
+    machines: changing(machines),
     services: services.map(({ item }) => item),
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),

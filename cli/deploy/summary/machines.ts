@@ -5,12 +5,10 @@ import { plural } from "../../../lib/contracts/plural";
 import { isCombined, tagOf, type Values } from "../../../client/terraform/plan";
 import { byName, type Change, isTainted } from "./changes";
 import { hostsOf } from "./hosts";
-import type { Item, MachineAction } from "./summary";
+import type { Candidate, MachineAction } from "./summary";
 
 /** A machine of a cluster, or a group that AWS scales. */
-export interface Machine extends Omit<Item, "action"> {
-  /** Undefined if it stays as it is. */
-  readonly action?: MachineAction;
+export interface Machine extends Candidate<MachineAction> {
   /** Set for a master that is an agent too. */
   readonly runsTasks?: boolean;
 }

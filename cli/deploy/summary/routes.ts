@@ -1,7 +1,7 @@
 import { stepInput } from "../../../client/stacks/template";
 import { networksText } from "../../../client/cluster/published-ports";
 import type { ClusterSummary } from "../../../client/stacks/cluster-summary";
-import { type TaskSummary } from "../../../lib/contracts/summary-format";
+import type { TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Declaration } from "./declarations";
 import { differences } from "./differences";
 import { routeSettings } from "./settings";

@@ -93,3 +93,13 @@ export interface OtherResource {
   readonly name: string;
   readonly action: ResourceAction;
 }
+
+/** Something that a plan may change. Without an action, it stays as it is. */
+export type Candidate<Action> = Omit<Item, "action"> & { readonly action?: Action };
+
+/** The items for those that change. */
+export function changing<Action extends string>(all: readonly Candidate<Action>[]): Item<Action>[] {
+  return all.flatMap(({ name, cluster, action, detail, addresses }) =>
+    action ? { name, cluster, action, detail, addresses } : [],
+  );
+}

@@ -5,7 +5,7 @@ import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import { SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { type Change, inputOf, type Texts, triggersOf } from "./changes";
-import { type Answers, type Declarations } from "./declarations";
+import type { Answers, Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
 import { recordedSpecs, specIn } from "./specs";
 import type { Pull } from "./summary";

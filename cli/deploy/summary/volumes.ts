@@ -4,12 +4,10 @@ import { type Change, inputOf, isDeleted } from "./changes";
 import { isContacted } from "./hosts";
 import type { Machine } from "./machines";
 import { nameList } from "./name-list";
-import type { DataAction, Item } from "./summary";
+import type { Candidate, DataAction } from "./summary";
 
 /** A volume that exists before the deploy. */
-export interface Volume extends Omit<Item, "action"> {
-  /** Undefined if its data stays where it is. */
-  readonly action?: DataAction;
+export interface Volume extends Candidate<DataAction> {
   /** Name of its agent. */
   readonly host: string;
   /** Whether it stays, but its machine on AWS is replaced or stopped. */

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
 import { promisify } from "node:util";
-import { type DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { sshArgs } from "../../../client/cluster/ssh/ssh-args";
 import { givenUrl } from "../../../client/terminal/cluster-url";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";

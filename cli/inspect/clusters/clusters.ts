@@ -1,10 +1,10 @@
 import { clusterSummaries, type ClusterSummary } from "../../../client/stacks/cluster-summary";
 import { metadataOf, pathOf } from "../../../client/stacks/resource-metadata";
 import { allResourcesOf, listOf } from "../../../client/stacks/template";
-import { type Policy } from "../../../lib/contracts/policy-format";
-import { type InstalledTask } from "../../../lib/contracts/resource-metadata";
-import { type TaskSummary } from "../../../lib/contracts/summary-format";
-import { type Stack } from "./read-stacks";
+import type { Policy } from "../../../lib/contracts/policy-format";
+import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
+import type { TaskSummary } from "../../../lib/contracts/summary-format";
+import type { Stack } from "./read-stacks";
 
 /** A cluster with the tasks of all its stacks. */
 export interface Cluster extends ClusterSummary {

@@ -1,6 +1,6 @@
 import type { Access, PolicyLink } from "../../../lib/contracts/policy-format";
 import { plural } from "../../../lib/contracts/plural";
-import { type AgentSummary } from "../../../lib/contracts/summary-format";
+import type { AgentSummary } from "../../../lib/contracts/summary-format";
 import { type Cluster, type Member, usesPolicies } from "../clusters";
 import { accessText, weaknessOf } from "../reach";
 import type { Arrow, Box } from "../reach/mermaid";

@@ -1,5 +1,5 @@
 import { mermaidChart } from "./mermaid";
-import { type Reach } from "./reachability";
+import type { Reach } from "./reachability";
 import { trafficText } from "./traffic";
 
 /** Formats who reaches whom in a stack as a Markdown page: a diagram, and a table with the reasons. The lines about tasks follow. */

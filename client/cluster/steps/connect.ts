@@ -1,5 +1,5 @@
 import type { StepAccess } from "../../../lib/contracts/step-access";
-import { type StepInputs } from "../../../lib/contracts/step-inputs";
+import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import type { Machine } from "../ssh/machine";
 import { checkKeys } from "./host-keys";
 import { isAgentKey, requireInAgent } from "./keys";
