@@ -68,7 +68,7 @@ describe("check-host", () => {
     sandbox.command("ss", "printf 'tcp LISTEN 0 128 %s *:*\\n' 0.0.0.0:443 [::]:443 192.0.2.7:80");
     const { code, stderr } = await checkAs("me", "tcp/80", "tcp/443");
 
-    expect(code).toBe(1);
+    expect(code).toBe(EXIT_CODES.unfitHost);
     expect(stderr.trimEnd().split("\n")).toEqual(
       [
         HEADING,
@@ -139,7 +139,7 @@ describe("check-host", () => {
     const before = sandbox.snapshot("etc", "var");
     const { code, stderr } = await check();
 
-    expect([code, sandbox.machineWords(stderr)]).toEqual([1, `${HEADING}\n- ${words}\n`]);
+    expect([code, sandbox.machineWords(stderr)]).toEqual([EXIT_CODES.unfitHost, `${HEADING}\n- ${words}\n`]);
     expect(sandbox.snapshot("etc", "var")).toEqual(before);
   });
 
@@ -247,7 +247,7 @@ describe("check-host", () => {
       });
       const { code, stderr } = await check();
 
-      expect(code).toBe(1);
+      expect(code).toBe(EXIT_CODES.unfitHost);
       expect(stderr.trimEnd().split("\n").slice(1).sort()).toEqual([
         expect.stringContaining(`apt reaches none of its repositories (${closed}: Could not connect`),
         expect.stringContaining(
