@@ -4,10 +4,9 @@ import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { withAdvice } from "../command-line/compose-habits";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
-import { IS_SHOP_ALIAS } from "../sock-shop/alias";
+import { COMMAND, IS_SHOP_ALIAS } from "../../client/terminal/command-name";
 import { ignoreClosedOutput } from "../../client/terminal/closed-output";
 import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
-import { COMMAND } from "../../client/terminal/command-name";
 import { progress } from "../../client/terminal/print";
 
 /** The exit code after an error, for each kind of command. */

@@ -1,17 +1,15 @@
-import { Option } from "commander";
+import { Command, Option } from "commander";
 import { collect } from "./parsers";
 
-/** The option `--image`, which runs the user's own images in a simulation. */
-export function imageOption(): Option {
-  return new Option(
+/** A command that deploys a copy of the project to simulated machines. */
+export function simulationCommand(name: string): Command {
+  const image = new Option(
     "--image <archive>",
     "run the image in this archive of 'docker save', 'podman save' or skopeo, under its name; may be given several times",
-  )
-    .argParser(collect)
-    .default([], "only simulated images run");
-}
-
-/** The option `--no-build`, which simulates images from folders. */
-export function noBuildOption(): Option {
-  return new Option("--no-build", "simulate the images of TaskImage.fromFolder, and build and pull nothing");
+  );
+  return new Command(name)
+    .option("--project <directory>", "folder of the cdktf.json", ".")
+    .addOption(image.argParser(collect).default([], "only simulated images run"))
+    .option("--no-build", "simulate the images of TaskImage.fromFolder, and build and pull nothing")
+    .option("--verbose", "print Terraform's own plan and lines");
 }

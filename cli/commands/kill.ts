@@ -10,20 +10,16 @@ import {
   type TaskStatus,
 } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
-import { onEach } from "../../client/cluster/ssh/run";
+import { onHost } from "../../client/cluster/ssh/run";
 import { clusterHelp } from "../command-line/help";
 import { parser } from "../command-line/parsers";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print, warn } from "../../client/terminal/print";
+import { SIGNALS } from "../../lib/contracts/signals";
 import { loginHost } from "./exec/chosen-replicas";
 import { enterTaskLine } from "./exec/enter-task";
 import { stop } from "./stop";
 
-/** The signals of Linux, from 1 on. This computer may have other numbers. */
-const SIGNALS = (
-  "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT " +
-  "CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
-).split(" ");
 const [KILL, LAST] = [9, 64];
 
 const HELP = `
@@ -55,10 +51,7 @@ function signalNumber(text: string): number | undefined {
   return number >= 1 && number <= LAST ? number : undefined;
 }
 
-async function kill(
-  typed: string[],
-  { signal = KILL, all = false }: { signal?: number; all?: boolean },
-): Promise<void> {
+async function kill(typed: string[], { signal = KILL, all = false }): Promise<void> {
   // An empty variable in a script must not kill everything.
   if ((typed.length === 0) !== all) throw new Error("name the services that get the signal, or use --all");
   const number = typed.find((word) => /^-\d+$/.test(word));
@@ -92,8 +85,9 @@ async function send(
   signal: number,
 ): Promise<void> {
   const host = await loginHost(deployed, replica, task);
-  const [run] = await onEach(deployed, [host], enterTaskLine(["--signal", task.framework, `${signal}`]));
-  if (run?.status !== 0) throw new Error(run?.stderr.replace(`${COMMAND}: `, ""));
+  const line = enterTaskLine(["--signal", task.framework, `${signal}`]);
+  const { status, stderr } = await onHost(deployed, host, line);
+  if (status !== 0) throw new Error(stderr);
   const name = SIGNALS[signal - 1];
   print(`${replicaName(replica)} got ${name === undefined ? `signal ${signal}` : `SIG${name}`}`);
 }

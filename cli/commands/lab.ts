@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import { numberParser } from "../command-line/parsers";
-import { imageOption, noBuildOption } from "../command-line/simulation-options";
+import { simulationCommand } from "../command-line/simulation-options";
 import { DEFAULT_SYSTEM, SYSTEMS } from "../../simulation/lab/systems";
 import { COMMAND } from "../../client/terminal/command-name";
 import { print } from "../../client/terminal/print";
@@ -56,20 +56,16 @@ export function programsOption(): Option {
 
 const count = numberParser("a whole number", /^\d{1,3}$/);
 
-export const command: Command = new Command("lab")
+export const command: Command = simulationCommand("lab")
   .description(
     "Deploy stacks onto machines that boot on this host, show how each boot ended, and destroy everything.",
   )
   .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos, or else all)")
-  .option("--project <directory>", "folder of the cdktf.json", ".")
   .option("--masters <number>", "number of masters of the demo shop on AWS", count, 1)
   .option("--agents <number>", "number of agents of the demo shop on AWS", count, 2)
   .addOption(systemOption())
   .addOption(virtualOption())
   .addOption(programsOption())
-  .addOption(imageOption())
-  .addOption(noBuildOption())
-  .option("--verbose", "print Terraform's own plan and lines")
   .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
   .addHelpText("after", HELP)
   .action(async (given: string[], { project, image: images, keep = false, ...others }: Options) => {

@@ -5,8 +5,7 @@ import { askReplicas, replicaName } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
 import { print } from "../../client/terminal/print";
-import { newestDefinitions, replicaTable } from "./status/status-table";
-import { TERMINAL_WORDS } from "./status/words";
+import { newestDefinitions, replicaTable, TERMINAL_WORDS } from "./status/status-table";
 
 interface PsOptions {
   readonly services?: boolean;

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { Command, Option } from "commander";
-import { imageOption, noBuildOption } from "../command-line/simulation-options";
+import { type Command, Option } from "commander";
+import { simulationCommand } from "../command-line/simulation-options";
 import { requireProject } from "../../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/run-load";
 import { readCdktfJson } from "../../client/stacks/cdktf-json";
@@ -57,7 +57,7 @@ interface Options {
 const faults = () =>
   require("../../simulation/rehearsal/rehearsal-faults") as typeof import("../../simulation/rehearsal/rehearsal-faults");
 
-export const command: Command = new Command("rehearse")
+export const command: Command = simulationCommand("rehearse")
   .description(
     "Deploy stacks onto simulated machines on this host, show what runs, destroy everything, and check that nothing is left.",
   )
@@ -65,26 +65,21 @@ export const command: Command = new Command("rehearse")
     "[stacks...]",
     "stacks, in the order they are deployed (default: mesos and sock-shop, or else all)",
   )
-  .option("--project <directory>", "folder of the cdktf.json", ".")
   .addOption(
     new Option("--keep", "keep everything running until Ctrl-C, and print how to reach it").conflicts(
       "fault",
     ),
   )
   .option("--visit", "have a customer place an order in Sock Shop after the deploy; ignored with --fault")
-  .addOption(imageOption())
-  .addOption(noBuildOption())
-  .option("--verbose", "print Terraform's own plan and lines")
   .option("--fault <name>", "inject a failure; 'list' lists them")
   .option("--real-provider", "use the real AWS provider, which knows every AWS resource")
   .option("--json", "print one JSON document at the end, and everything else to standard error")
   .addHelpText("after", HELP)
-  .action((stacks: string[], options: Options) =>
-    options.fault === "list" ? listFaults(options) : run(stacks, options),
-  );
+  .action(run);
 
 async function run(given: readonly string[], options: Options): Promise<void> {
   const { project, fault, json, image: images, ...others } = options;
+  if (fault === "list") return listFaults(json);
   const stacks = given.length > 0 ? given : undefined;
   const show = json ? progress : print;
   const source = resolve(project);
@@ -111,22 +106,14 @@ async function run(given: readonly string[], options: Options): Promise<void> {
     live,
     print: show,
   });
-  if (json) printJson(report);
+  if (json) print(JSON.stringify(report, undefined, 2));
   if (!report.success) process.exitCode = 1;
 }
 
-function listFaults({ json }: Options): void {
-  const list = Object.entries(faults().REHEARSAL_FAULTS).map(([name, { outcome, description, texts }]) => ({
-    name,
-    outcome,
-    description,
-    texts,
-  }));
-  if (json) return printJson(list);
+function listFaults(json = false): void {
+  const all = Object.entries(faults().REHEARSAL_FAULTS);
+  const list = all.map(([name, { outcome, description, texts }]) => ({ name, outcome, description, texts }));
+  if (json) return print(JSON.stringify(list, undefined, 2));
   const rows = list.map(({ name, outcome, description }) => [name, outcome, description]);
-  for (const line of textTable(["fault", "the deploy", "what goes wrong"], rows)) print(line);
-}
-
-function printJson(value: unknown): void {
-  print(JSON.stringify(value, undefined, 2));
+  textTable(["fault", "the deploy", "what goes wrong"], rows).forEach(print);
 }

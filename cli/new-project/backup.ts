@@ -14,6 +14,9 @@ const LOGINS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 const AMAZON_BUCKET =
   /^s3:(?:(?:https:)?\/\/)?s3(?![^/]*-gov-)[a-z0-9.-]*\.amazonaws\.com\/([a-z0-9.-]+)(?:\/|$)/;
 
+const LOCAL_WARNING =
+  "warning: this repository is a folder on the server, and is lost with it, unless you mount another disk there.";
+
 const REPOSITORY = /^(?:(?:local:)?\/|(s3|b2|azure|sftp|rest|gs|swift|rclone):)\P{Cc}+$/u;
 
 /**
@@ -37,6 +40,7 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
   const taken = sources.flatMap(({ source }) => source ?? []);
   const missing = sources.flatMap(({ variable, source }) => (source ? [] : variable));
   const [password, isSecret] = [ownPassword(env), /\/\/[^/:]*:[^/]*@/.test(repository)];
+  const key = `The server gets the key in ${taken.join(" and ")}. If that opens more than the bucket, put another one into ${SECRETS_FILE}.`;
   return {
     repository: isSecret ? undefined : repository,
     bucket,
@@ -48,16 +52,8 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
     },
     notes: [
       `The data is backed up every night at 04:00 UTC, with ${password ? "your password for restic" : "a new password"}. 14 backups are kept.`,
-      ...(taken.length > 0
-        ? [
-            `The server gets the key in ${taken.join(" and ")}. If that opens more than the bucket, put another one into ${SECRETS_FILE}.`,
-          ]
-        : []),
-      ...(kind === "local"
-        ? [
-            "warning: this repository is a folder on the server, and is lost with it, unless you mount another disk there.",
-          ]
-        : []),
+      ...(taken.length > 0 ? [key] : []),
+      ...(kind === "local" ? [LOCAL_WARNING] : []),
     ],
     todos:
       bucket === undefined
@@ -67,11 +63,9 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
 }
 
 /** The password that restic would use here, because the repository may exist already. */
-function ownPassword({
-  RESTIC_PASSWORD_FILE: file,
-  RESTIC_PASSWORD: password,
-}: NodeJS.ProcessEnv): string | undefined {
-  if (!file) return password;
+function ownPassword(env: NodeJS.ProcessEnv): string | undefined {
+  const file = env.RESTIC_PASSWORD_FILE;
+  if (!file) return env.RESTIC_PASSWORD;
   if (fs.existsSync(file)) return fs.readFileSync(file, "utf8").trim();
   throw new Error(`RESTIC_PASSWORD_FILE must name a file, got ${JSON.stringify(file)}; correct or unset it`);
 }

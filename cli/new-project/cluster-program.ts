@@ -1,5 +1,6 @@
 /** Puts the user's machines, key and address into the `main.ts` of a new project. */
-import type { AwsPlan, ClusterPlan, HostsPlan } from "./cluster-plan";
+import { randomBytes } from "node:crypto";
+import type { AwsPlan, ClusterPlan, HostsPlan, Workload } from "./cluster-plan";
 import type { Login } from "./ssh-login";
 
 const REMINDER = /^\/\/ Before you deploy.*\n/m;
@@ -30,7 +31,7 @@ export function routesLine(plan: ClusterPlan): string | undefined {
 }
 
 /** The source text that a domain adds to the route of the example. */
-export function domainRoute(plan: ClusterPlan): { properties: string; comment: string } | undefined {
+function domainRoute(plan: ClusterPlan): { properties: string; comment: string } | undefined {
   if (plan.domain === undefined) return undefined;
   const host = `host: "${plan.domain}"`;
   return plan.isPublic
@@ -104,4 +105,29 @@ function list(texts: readonly string[]): string {
 function object(members: Readonly<Record<string, string | number | undefined>>): string {
   const given = Object.entries(members).filter(([, value]) => value !== undefined);
   return `{ ${given.map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join(", ")} }`;
+}
+
+/** It needs the most while its backup runs: 512 MiB, beside the database and two replicas of `web`. */
+export const EXAMPLE: Omit<Workload, "isPublic"> = { needs: { cpus: 1, memoryMiB: 1024 }, volumeGiB: 10 };
+
+/** Fits the example application to its domain and to a small machine. */
+export function exampleProgram(template: string, plan: ClusterPlan): string {
+  // All accounts of AWS share the names of buckets.
+  const program = fitted(template, plan).replace(
+    /(?<=^const bucket = ".*-)0{8}/m,
+    randomBytes(4).toString("hex"),
+  );
+  const route = domainRoute(plan);
+  if (route === undefined) return program;
+  return program.replace(/(routes: \[\{ )(.*?)\/\/.*/, `$1${route.properties}, $2${route.comment}`);
+}
+
+/** Lowers the reservations of the tasks below their default, which stays their limit. One machine cannot spread replicas. */
+function fitted(template: string, plan: ClusterPlan): string {
+  const machines = plan.kind === "aws" ? 1 : plan.logins.length;
+  if (machines === 0) return template;
+  return template
+    .replace('taskName: "database",', "$& memoryMiB: 256, memoryLimitMiB: 768,")
+    .replace(/taskName: "web",|jobName: "nightly",/g, "$& memoryMiB: 128, memoryLimitMiB: 768,")
+    .replace(" spread: true,", machines === 1 ? "" : "$&");
 }

@@ -1,9 +1,9 @@
 /** The checks and the advice for `new --domain`. */
 import { isIPv4 } from "node:net";
 import { hasPublicName } from "../../lib/mesos/workloads/task-properties/task-route";
+import type { Inspection } from "../../lib/compose/inspection";
 import type { ClusterPlan } from "./cluster-plan";
 import { routeLines } from "./compose-program";
-import type { Inspection } from "./inspect-compose";
 import { isPrivate } from "./own-address";
 
 /** Advice for a domain that the file's own proxy is not known to serve over HTTPS. */

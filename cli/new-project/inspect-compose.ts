@@ -11,8 +11,6 @@ import type { WebPort } from "../../lib/compose/web-port";
 import { applicationName, nameFromFolder } from "./application-name";
 import { choicesFor } from "./service-flags";
 
-export type { Inspection };
-
 type Options = Parameters<typeof inspect>[0];
 
 /**

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { cacheFolder } from "../../client/system/programs";
 import { isStray } from "../../lib/contracts/stray-files";
+import { succeeds } from "../../lib/contracts/attempt";
 
 /** Number of tarballs that are kept. Each has about 3 MB. */
 const KEPT = 10;
@@ -28,15 +29,12 @@ export function hashSources(root: string, sources: readonly string[]): string {
 
 /** Writes a tarball from the cache to this path. @returns whether the cache had it, undamaged */
 export function takeCached(hash: string, tarball: string): boolean {
-  try {
+  return succeeds(() => {
     const content = fs.readFileSync(entryOf(hash, tarball));
     // this verifies the checksum
     gunzipSync(content);
     fs.writeFileSync(tarball, content);
-    return true;
-  } catch {
-    return false;
-  }
+  });
 }
 
 /** Adds a tarball to the cache, and removes the oldest ones. Other runs see either a whole file or none. */

@@ -2,8 +2,8 @@
 import type { ListedPort } from "../../lib/compose/ports/summary";
 import type { WebPort } from "../../lib/compose/web-port";
 import { ONE_ADDRESS, ONLY_LOCALHOST } from "../../lib/contracts/port-reasons";
+import type { Inspection } from "../../lib/compose/inspection";
 import { routeLines } from "./compose-program";
-import type { Inspection } from "./inspect-compose";
 import { answerTo, type Surroundings } from "./surroundings";
 
 const nameOf = ({ service, port }: WebPort): string => `${service}:${port}`;
@@ -34,19 +34,12 @@ export function pageNotes({ web, otherPages, ports }: Inspection): string[] {
   const isLocal = ports.closed.some(
     (one) => isPage(one) && [ONLY_LOCALHOST, ONE_ADDRESS].includes(one.reason),
   );
-  const flags =
-    otherPages
-      .slice(0, 3)
-      .map((one) => `--page ${nameOf(one)}`)
-      .join(" or ") || "--page SERVICE:PORT";
-  return [
-    `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${flags}.`,
-    ...(isLocal
-      ? [
-          "warning: the file publishes that port on one address only, but the route opens it. If it must stay private, remove the route.",
-        ]
-      : []),
-  ];
+  const others = otherPages.slice(0, 3).map((one) => `--page ${nameOf(one)}`);
+  const flags = others.join(" or ") || "--page SERVICE:PORT";
+  const note = `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${flags}.`;
+  const warning =
+    "warning: the file publishes that port on one address only, but the route opens it. If it must stay private, remove the route.";
+  return isLocal ? [note, warning] : [note];
 }
 
 function readPage(text: string, inspection: Inspection): WebPort {

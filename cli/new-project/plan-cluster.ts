@@ -1,11 +1,11 @@
 import { printable } from "../../client/terminal/printable";
+import type { Inspection } from "../../lib/compose/inspection";
 import { planBackup } from "./backup";
 import type { ClusterOptions } from "./cluster-options";
 import type { ClusterPlan, Workload } from "./cluster-plan";
 import { needsCertificates, routeLines } from "./compose-program";
 import { checkDomain, domainAdvice } from "./domain";
-import { EXAMPLE } from "./example-program";
-import type { Inspection } from "./inspect-compose";
+import { EXAMPLE } from "./cluster-program";
 import { needsOf } from "./machine-size";
 import { pageNotes } from "./page-choice";
 import { planAws } from "./plan-aws";

@@ -4,9 +4,8 @@ import { isStray } from "../../lib/contracts/stray-files";
 import { hostClusterName, projectName } from "./application-name";
 import { backupProgram } from "./backup";
 import type { ClusterPlan } from "./cluster-plan";
-import { clusterProgram } from "./cluster-program";
+import { clusterProgram, exampleProgram } from "./cluster-program";
 import { type ComposeSource, composeProgram } from "./compose-program";
-import { exampleProgram } from "./example-program";
 import { newPassword, writeSecrets } from "./secrets";
 
 const TEMPLATE = path.join(__dirname, "template");
@@ -27,9 +26,8 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
   };
   const name = projectName(folder);
   const cluster = kind === "aws" ? name : hostClusterName(folder);
-  for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map(
-    (each) => path.join(TEMPLATE, each),
-  )) {
+  for (const each of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])]) {
+    const part = path.join(TEMPLATE, each);
     for (const file of fs.readdirSync(part, { recursive: true, encoding: "utf8" })) {
       const [from, to] = [path.join(part, file), path.join(folder, RENAMED[file] ?? file)];
       if (isStray(path.basename(file)) || fs.statSync(from).isDirectory()) continue;

@@ -1,3 +1,5 @@
+import { parsed } from "../../lib/contracts/attempt";
+
 /** State of one customer during a visit. */
 export interface Basket {
   /** Unique name: orders of the same customer would share a basket, and large orders are declined. */
@@ -82,17 +84,11 @@ interface Item {
 
 /** The id of one of the items of a catalogue that can be paid for; empty if there is none. */
 export function pickItem(catalogue: string, number: number): string {
-  const items = itemsIn(catalogue).filter(({ price }) => typeof price === "number" && price <= MAX_PRICE);
+  // The front end also passes an error on with status 200.
+  const all = parsed<Item[]>(catalogue);
+  const items = (Array.isArray(all) ? all : []).filter(
+    ({ price }) => typeof price === "number" && price <= MAX_PRICE,
+  );
   const { id } = items[number % items.length] ?? {};
   return typeof id === "string" ? id : "";
-}
-
-/** Items of a catalogue; none if the text is an error, which the front end also passes on with status 200. */
-function itemsIn(catalogue: string): readonly Item[] {
-  try {
-    const items = JSON.parse(catalogue) as unknown;
-    return Array.isArray(items) ? (items as Item[]) : [];
-  } catch {
-    return [];
-  }
 }

@@ -30,7 +30,7 @@ export function constructPaths(template: Template, scope?: string): Map<string, 
   return new Map(
     allResourcesOf(template).flatMap(({ address, args }) => {
       const path = pathOf(args);
-      const start = `${scope ?? path?.split("/")[0]}/`;
+      const start = scope === undefined ? (path?.match(/^[^/]*\//)?.[0] ?? "") : `${scope}/`;
       return path?.startsWith(start) ? [[address, path.slice(start.length)] as const] : [];
     }),
   );

@@ -1,7 +1,7 @@
 import { reportLines } from "../../../cli/commands/compose/report";
-import type { Inspection } from "../../../cli/new-project/inspect-compose";
 import { printAdvice } from "../../../cli/new-project/new-project";
 import { inspect } from "../../compose/application";
+import type { Inspection } from "../../../lib/compose/inspection";
 import { planFor } from "./support";
 
 async function adviceOfNew(inspection: Inspection): Promise<string[]> {

@@ -7,6 +7,7 @@ import { ignoreInGit } from "../../../lib/contracts/git-ignore";
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { SECRETS_FILE } from "../../new-project/secrets";
+import { writeWhole } from "../../../client/system/write-whole";
 
 /** @throws Error if Git tracks the file, so that the next commit would publish the secret */
 export function requireUntracked(project: string): void {
@@ -32,14 +33,7 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
   const text = withWord(withSecret, CHECKSUMS, `${clusterName}:${checksum}`, env);
   ignoreInGit(project, [SECRETS_FILE]);
   // The file may have the only copy of other passwords, so it is never half written.
-  const draft = `${file}.new`;
-  try {
-    fs.rmSync(draft, { force: true });
-    fs.writeFileSync(draft, text, { mode: 0o600, flush: true });
-    fs.renameSync(draft, file);
-  } finally {
-    fs.rmSync(draft, { force: true });
-  }
+  writeWhole(file, text, { mode: 0o600, flush: true });
   return checksum;
 }
 

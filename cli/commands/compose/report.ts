@@ -1,6 +1,5 @@
 import type { Remedy } from "../../../lib/compose/remedies";
 import { propertyName, routeLines, unsetSecretLines } from "../../new-project/compose-program";
-import type { Inspection } from "../../new-project/inspect-compose";
 import { portLines } from "../../new-project/port-advice";
 import { flagFor, remedyLines } from "../../new-project/service-flags";
 import { COMMAND } from "../../../client/terminal/command-name";
@@ -8,6 +7,7 @@ import { plural } from "../../../lib/contracts/plural";
 import { printable } from "../../../client/terminal/printable";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { textTable } from "../../../client/terminal/text-table";
+import type { Inspection } from "../../../lib/compose/inspection";
 
 /** The options of the command. */
 interface Choices {

@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Remote } from "../../../machines/agent/copy/system/local-end";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { findHost } from "../../../client/cluster/nodes";
 import {
   askReplicas,
   declaredReplicas,
@@ -14,7 +13,7 @@ import { serviceNames, UnknownService } from "../../../client/cluster/service-na
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { declarationsOn } from "../../deploy/summary/masters";
 import { warn } from "../../../client/terminal/print";
-import { chosenReplicas } from "../exec/chosen-replicas";
+import { chosenReplicas, loginHost } from "../exec/chosen-replicas";
 import { composeVolumes, type Ends, stoppedView, type VolumeView, volumeView } from "./places";
 
 const SCRIPT = join(__dirname, "../exec/bin/enter-task");
@@ -65,9 +64,7 @@ export async function remotesOf(
     inVolume(replicaName(one), stoppedView(one, path, outage)),
   );
   for (const { replica, task } of some(running)) {
-    const host = await findHost(cluster, task.agent);
-    if (host === undefined)
-      throw new Error(`${replicaName(replica)} runs on ${task.agent}, which accepts no login`);
+    const host = await loginHost(cluster, replica, task);
     const finder = ["/usr/bin/perl", "-e", readFileSync(SCRIPT, "utf8"), "--", "--find", task.framework];
     const place = { finder, volumes: cluster.volumes?.map(({ folder }) => folder) ?? [] };
     remotes.push({ name: replicaName(replica), host, path, place });

@@ -49,20 +49,21 @@ export const command: ContainerCommand = new ContainerCommand("exec")
   .action(exec);
 
 async function exec(name: string, words: readonly string[], options: ExecOptions): Promise<void> {
-  const { index, user, workdir, detach } = options;
-  if (detach && words.length === 0) throw new Error("--detach needs a command");
+  const { index, user, workdir, detach: isDetached } = options;
+  if (isDetached && words.length === 0) throw new Error("--detach needs a command");
   const variables = variablesOf(options);
   const deployed = await cluster();
   const { replica, task } = runningReplica(chosenReplicas(await askReplicas(deployed), name, index), name);
   const host = await loginHost(deployed, replica, task);
   const { variables: declared } = await askAny(deployed, "describe-task", { task: replica.task });
   const args = [task.framework, declared.join(" "), ...(words.length > 0 ? words : SHELL)];
-  process.exitCode = await enterTask(deployed, host, {
+  const entry = {
     args,
     variables,
     user,
     workdir,
-    isDetached: detach,
-    hasTerminal: !detach && wantsTerminal(options),
-  });
+    isDetached,
+    hasTerminal: !isDetached && wantsTerminal(options),
+  };
+  process.exitCode = await enterTask(deployed, host, entry);
 }

@@ -10,6 +10,7 @@ import type { ResultOf } from "../../../lib/contracts/requests";
 import { serviceHost } from "../../../client/cluster/nodes";
 import { plural } from "../../../lib/contracts/plural";
 import { textTable } from "../../../client/terminal/text-table";
+import { parsed } from "../../../lib/contracts/attempt";
 
 const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
 
@@ -110,16 +111,7 @@ function folded(text: string, width: number): string[] {
 
 /** Dependencies that a service reports as not OK. Services answer 200 even without their database, and only the body shows it. */
 function troubleIn(body: string): string {
-  const parts = partsIn(body).filter(({ status }) => status !== "OK");
+  const { health } = parsed<{ health?: { service: string; status: string }[] }>(body) ?? {};
+  const parts = Array.isArray(health) ? health.filter(({ status }) => status !== "OK") : [];
   return parts.map(({ service, status }) => `${service} is ${status}`).join(", ");
-}
-
-/** Dependencies in the answer of a service; none if it does not list any. */
-function partsIn(body: string): readonly { readonly service: string; readonly status: string }[] {
-  try {
-    const { health } = JSON.parse(body) as { health?: unknown };
-    return Array.isArray(health) ? (health as { service: string; status: string }[]) : [];
-  } catch {
-    return [];
-  }
 }

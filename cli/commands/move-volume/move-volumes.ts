@@ -34,11 +34,8 @@ export function moveVolumes(options: MoveOptions): Promise<void> {
     const lost = await lostFolders(steps.cluster, moves, options);
     if (lost.length > 0) {
       const planned = await plan(steps, moves);
-      await steps.ask(
-        planned,
-        [`These volumes will be EMPTY until you restore a backup: ${lost.join(", ")}.`],
-        "Go on without their data?",
-      );
+      const loss = `These volumes will be EMPTY until you restore a backup: ${lost.join(", ")}.`;
+      await steps.ask(planned, [loss], "Go on without their data?");
       await steps.apply(planned);
     } else {
       if (await addAgents(steps, moves)) moves = await find();
@@ -78,11 +75,8 @@ async function addAgents(steps: Steps, moves: readonly Move[]): Promise<boolean>
   if (early.length === 0) return false;
   const planned = await steps.plan(early.flatMap(({ agent }) => agent));
   refuseRemovedMachines(planned.plan);
-  await steps.ask(
-    planned,
-    ["The new agent must join first. No service will be down for that."],
-    "Add the agent?",
-  );
+  const reason = "The new agent must join first. No service will be down for that.";
+  await steps.ask(planned, [reason], "Add the agent?");
   await steps.apply(planned);
   return true;
 }
@@ -116,11 +110,8 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
     services.length === 0
       ? "No service will be down."
       : `Down until they have started on the new agent: ${services.join(", ")}.`;
-  await steps.ask(
-    planned,
-    [...lines, `${down} Jobs that use a moving volume are ended, and new runs wait.`],
-    "Move the data?",
-  );
+  lines.push(`${down} Jobs that use a moving volume are ended, and new runs wait.`);
+  await steps.ask(planned, lines, "Move the data?");
   // A first snapshot, while the services run, makes the second one fast.
   await takeSnapshots(steps, moves);
   const states = await askVolumes(cluster, volumes);

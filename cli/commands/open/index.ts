@@ -7,7 +7,7 @@ import { askRouters, type RouterReport, routeStates } from "../../../client/clus
 import { isAwsInstance, proxySites, urlsOf } from "../../../client/cluster/urls";
 import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
-import { IS_SHOP_ALIAS } from "../../sock-shop/alias";
+import { IS_SHOP_ALIAS } from "../../../client/terminal/command-name";
 import { print, progress } from "../../../client/terminal/print";
 import { checkUrls } from "../../deploy/url-check";
 import { allowedNetwork, CHECK_VARIABLE, ownAddress } from "../../deploy/url-check/network";

@@ -34,10 +34,8 @@ export function checkVolumeNames(
   { backup, startEmpty = [] }: RecoverOptions,
   known: readonly string[],
 ): void {
-  for (const [flag, names] of Object.entries({
-    backup: [...(backup?.keys() ?? [])],
-    "start-empty": startEmpty,
-  })) {
+  const named = { backup: [...(backup?.keys() ?? [])], "start-empty": startEmpty };
+  for (const [flag, names] of Object.entries(named)) {
     const wrong = names.find((name) => !known.includes(name));
     if (wrong !== undefined)
       throw new Error(

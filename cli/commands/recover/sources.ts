@@ -52,15 +52,11 @@ export async function sourceOf(
   if (options.startEmpty?.includes(name)) return { volume, jobs: [], mayBeEmpty: true };
   const jobs =
     options.from === undefined ? stacks.flatMap(({ template }) => backupJobs(template, volume)) : [];
-  const source = {
-    volume,
-    jobs,
-    whyNoBackup,
-    mayBeEmpty: isDisposable(stacks, volume) && !options.backup?.has(name),
-  };
+  const mayBeEmpty = isDisposable(stacks, volume) && !options.backup?.has(name);
+  const source = { volume, jobs, whyNoBackup, mayBeEmpty };
   // A variable in the shell must not make a recovery depend on a repository that it does not need.
-  const from = options.from ?? (source.mayBeEmpty ? undefined : process.env.RESTIC_REPOSITORY);
-  if (jobs.length > 0 || (!from && source.mayBeEmpty)) return source;
+  const from = options.from ?? (mayBeEmpty ? undefined : process.env.RESTIC_REPOSITORY);
+  if (jobs.length > 0 || (!from && mayBeEmpty)) return source;
   if (from) return withBackup(cluster, source, { ...options, from });
   if (whyNoBackup) throw new Error(`${whyNoBackup}.\n${emptyWay(name)}`);
   // --from would give the other volumes a backup made by hand too, in place of last night's.

@@ -6,6 +6,7 @@ import { onEach, onHost } from "../../../client/cluster/ssh/run";
 import { withOwnLogins } from "../../../client/cluster/ssh/sharing";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { shellWord } from "../../../lib/contracts/shell-word";
+import { parsed } from "../../../lib/contracts/attempt";
 
 /** A machine that needs a reboot, because updates of its kernel or libraries have no effect before. */
 export interface WaitingMachine {
@@ -63,7 +64,7 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
   for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
     const { status, stdout, stderr } = await withOwnLogins(() => onHost(cluster, host, command));
     if (status === 0) return;
-    const { checks = [] } = JSON.parse(/^\{.*\}$/m.exec(stdout)?.[0] ?? "{}") as { checks?: Check[] };
+    const checks = parsed<{ checks: Check[] }>(stdout)?.checks ?? [];
     if (checks.some(({ outcome }) => outcome === "failed") || Date.now() > deadline) {
       const problems = checks.flatMap((one) =>
         one.outcome === "ok" ? [] : `${one.outcome} ${one.name} ${one.detail}`,

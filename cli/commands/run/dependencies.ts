@@ -42,22 +42,17 @@ export function dependencySteps(
   return [...steps.values()];
 }
 
-/** Names the dependencies that are stopped, which Docker Compose would start. */
-export function mentionStopped(steps: readonly Step[], replicas: readonly ReplicaStatus[]): void {
-  const names = neededAmong(steps, replicas.filter(isStopped));
-  if (names.length > 0)
-    warn(`these dependencies are stopped: ${names.join(", ")}; to start them, add --deps`);
-}
-
-/** Names the dependencies that have completed, such as a database after SIGTERM. Not even `--deps` repeats them. */
-export function mentionCompleted(steps: readonly Step[], replicas: readonly ReplicaStatus[]): void {
-  for (const name of neededAmong(steps, replicas.filter(hasCompleted)))
+/**
+ * Names the dependencies that have completed, such as a database after SIGTERM, which not even `--deps` repeats. Without that option, it
+ * also names the stopped ones, which Docker Compose would start.
+ */
+export function mentionAbsent(steps: readonly Step[], replicas: readonly ReplicaStatus[], deps?: true): void {
+  const needed = replicas.filter((one) => steps.some(({ service }) => service === one.service));
+  const namesOf = (some: readonly ReplicaStatus[]) => [...new Set(some.map(({ service }) => service))];
+  for (const name of namesOf(needed.filter(hasCompleted)))
     warn(`the dependency ${name} has exited with 0; if it must run: npx ${COMMAND} restart ${name}`);
-}
-
-function neededAmong(steps: readonly Step[], replicas: readonly ReplicaStatus[]): string[] {
-  const names = new Set(replicas.map(({ service }) => service));
-  return [...names].filter((name) => steps.some(({ service }) => service === name));
+  const stopped = namesOf(needed.filter(isStopped)).join(", ");
+  if (stopped && !deps) warn(`these dependencies are stopped: ${stopped}; to start them, add --deps`);
 }
 
 /**

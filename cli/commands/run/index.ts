@@ -9,7 +9,7 @@ import {
 import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { warn } from "../../../client/terminal/print";
-import { dependencySteps, mentionCompleted, mentionStopped, startDependencies } from "./dependencies";
+import { dependencySteps, mentionAbsent, startDependencies } from "./dependencies";
 import { entrypointWords } from "./entrypoint-words";
 import { OFFICIAL_IMAGES } from "./official-images";
 import { runImage } from "./run-image";
@@ -115,9 +115,8 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
   const service = found ?? serviceName(name, replicas);
   const isJob = runsAsJob(service, target, words);
   const steps = dependencySteps(service, target.declared);
-  if (options.deps !== false) mentionCompleted(steps, replicas);
+  if (options.deps !== false) mentionAbsent(steps, replicas, options.deps);
   if (options.deps) await startDependencies(deployed, steps);
-  else if (options.deps === undefined) mentionStopped(steps, replicas);
   if (isJob) return runJob(deployed, service);
   const settings = { entrypoint, user, workdir, cpus, memory, timeLimit, writeVolumes };
   const request = { ...settings, service, command: words };

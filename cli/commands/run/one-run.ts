@@ -1,4 +1,4 @@
-import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../../lib/contracts/requests/run-once";
+import type { LastStatus, RunEvent, RunOnce } from "../../../lib/contracts/requests/run-once";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { runOnce, statusText } from "../../../client/cluster/run-once";
@@ -51,7 +51,10 @@ export class OneRun {
     const isHeld = "service" in task && task.service.isHeld;
     this.ended = runOnce(cluster, master, task, { onEvent, signal: this.stop.signal })
       .then(
-        (ending) => this.exitCode(ending, isHeld),
+        (ending) => {
+          this.isUnfilled = ending.kind === "unfilled";
+          return ending.kind === "ended" ? exitCodeOf(ending, isHeld) : NOT_RUN;
+        },
         ({ message, isMissed }: LauncherError) => (warn(message), isMissed ? SSH_COULD_NOT_CONNECT : NOT_RUN),
       )
       .then((code) => (this.isInterrupted ? INTERRUPTED : code))
@@ -62,11 +65,6 @@ export class OneRun {
   public async end(): Promise<void> {
     this.stop.abort();
     await this.ended;
-  }
-
-  private exitCode(ending: RunEnding, isHeld: boolean): number {
-    this.isUnfilled = ending.kind === "unfilled";
-    return ending.kind === "ended" ? exitCodeOf(ending, isHeld) : NOT_RUN;
   }
 }
 

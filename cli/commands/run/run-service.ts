@@ -28,8 +28,16 @@ export async function runService(
     new OneRun(cluster, master, { service: { ...request, isHeld: false, ...more } }, more.fill === "now");
   let run = start({ isHeld: true, fill: "check" });
   if ((await run.held) === undefined && run.isUnfilled && !run.isInterrupted) {
-    const status = await awaitFill(start({ fill: "now" }), request.service);
-    if (status !== 0) return status;
+    // This task gives new volumes the files and owners of the image.
+    const fill = start({ fill: "now" });
+    progress(`${request.service}: preparing its volumes`);
+    const status = await fill.ended;
+    if (fill.isInterrupted) return status;
+    if (status !== 0)
+      throw new Error(
+        `the volumes of ${request.service} could not be prepared (exit code ${status}); check that its image exists, ` +
+          `and that it mounts no folder on a file of the image. For the state of the volumes, run: npx ${COMMAND} status`,
+      );
     run = start({ isHeld: true });
   }
   const result = await attach(cluster, run, session);
@@ -45,17 +53,6 @@ export async function runService(
     );
   warn(`the command gets no input and no terminal, and its output must be text, because ${result}`);
   return start({}).ended;
-}
-
-/** Waits for the task that gives new volumes the files and owners of the image. Returns 0, or the exit code after Ctrl-C. */
-async function awaitFill(run: OneRun, service: string): Promise<number> {
-  progress(`${service}: preparing its volumes`);
-  const status = await run.ended;
-  if (status === 0 || run.isInterrupted) return status;
-  throw new Error(
-    `the volumes of ${service} could not be prepared (exit code ${status}); check that its image exists, ` +
-      `and that it mounts no folder on a file of the image. For the state of the volumes, run: npx ${COMMAND} status`,
-  );
 }
 
 /** Starts the command in the container that an agent holds. Returns its exit code, or why this is impossible. */

@@ -74,15 +74,9 @@ function isIntact(folder: string, file: SavedFile): boolean {
 /** Writes a file through to the disk, and returns its checksum. */
 async function writeDurably(path: string, data: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<string> {
   const hash = createHash("sha256");
-  const file = await fs.promises.open(path, "w");
-  try {
-    for await (const chunk of data) {
-      hash.update(chunk);
-      await file.appendFile(chunk);
-    }
-    await file.sync();
-  } finally {
-    await file.close();
+  async function* hashed(): AsyncGenerator<Buffer> {
+    for await (const chunk of data) yield (hash.update(chunk), chunk);
   }
+  await fs.promises.writeFile(path, hashed(), { flush: true });
   return hash.digest("hex");
 }

@@ -30,9 +30,8 @@ import { refuseWhileHalted } from "../../migration/old-commands-status";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { printReport, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
-import { protectionRemarks, statusLines } from "./status-table";
+import { FAULT_WORDS, protectionRemarks, SCRIPT_WORDS, statusLines, TERMINAL_WORDS } from "./status-table";
 import { askUsage, usageLines } from "./usage";
-import { FAULT_WORDS, SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
 
 /** Options of the `status` command. */
 interface StatusOptions {
@@ -112,10 +111,10 @@ export const command: Command = new Command("status")
 
 /** Prints the status of all replicas and jobs. The exit code is 1 if anything cannot work or has lost its data. */
 async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
-  const { json, watch, jobs, usage } = options;
+  const { json = false, watch, jobs, usage } = options;
   const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
   const show = () =>
-    report(cluster, json === true).then(printReport, async (error: Error) => {
+    report(cluster, json).then(printReport, async (error: Error) => {
       throw await explained(cluster, error);
     });
   await refuseWhileHalted(cluster);
@@ -123,12 +122,8 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
   await show();
   while (watch === true) {
     await sleep(WATCH_MS);
-    try {
-      await show();
-    } catch (error) {
-      // a master that boots or is replaced will answer again
-      warn((error as Error).message);
-    }
+    // a master that boots or is replaced will answer again
+    await show().catch(({ message }: Error) => warn(message));
   }
 }
 

@@ -8,7 +8,51 @@ import {
 } from "../../../client/cluster/replicas";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { textTable } from "../../../client/terminal/text-table";
-import type { StatusWords } from "./words";
+import { plural } from "../../../lib/contracts/plural";
+
+/** The words of `status` that depend on who reads its output. */
+export interface StatusWords {
+  /** Heading of the first column. */
+  readonly replica: string;
+  readonly healthy: string;
+  readonly unhealthy: string;
+  /** The health of a replica whose first check has not succeeded yet. */
+  readonly starting: string;
+  /** The state of a replica that runs nowhere. `lastState` is empty if it has never run. */
+  readonly notRunning: (lastState: string) => string;
+  /** How the remark below the table names such a replica. */
+  readonly inRemark: (name: string, lastState: string) => string;
+  readonly lastLine: (healthy: number, all: number) => string;
+}
+
+/** For people. The last state is in the remark, because the table would get wider than 80 columns. */
+export const TERMINAL_WORDS: StatusWords = {
+  replica: "replica",
+  healthy: "healthy",
+  unhealthy: "unhealthy",
+  starting: "starting",
+  notRunning: () => "not running",
+  inRemark: (name, lastState) => `${name} (${lastState ? `last state: ${lastState}` : "never started"})`,
+  lastLine: (healthy, all) => `${healthy} of ${plural(all, "replica is", "replicas are")} healthy`,
+};
+
+/** For people, if a volume or a disk has a fault. Health checks may miss that, and the last line must not read as a success. */
+export const FAULT_WORDS: StatusWords = {
+  ...TERMINAL_WORDS,
+  lastLine: (healthy, all) =>
+    `${TERMINAL_WORDS.lastLine(healthy, all)}; a volume or a disk has a fault, see above`,
+};
+
+/** For a pipe or a file. Scripts of users read these words, so they must never change. */
+export const SCRIPT_WORDS: StatusWords = {
+  replica: "copy",
+  healthy: "well",
+  unhealthy: "sick",
+  starting: "starts",
+  notRunning: (lastState) => `not (${lastState || "never"})`,
+  inRemark: (name) => name,
+  lastLine: (healthy, all) => `${healthy} of ${all} are well`,
+};
 
 /** An image is shortened to fit the terminal, but not below this many columns. */
 const LEAST_IMAGE_WIDTH = 15;
@@ -60,26 +104,18 @@ export function replicaTable(
       image: replica.mesos[index]?.image ?? replica.image,
     })),
   );
-  const rest = textTable(
-    head,
-    rows.map(({ cells }) => cells),
-  );
-  const room = Math.max(
-    LEAST_IMAGE_WIDTH,
-    columns - Math.max(...rest.map((line) => line.length)) - "  ".length,
-  );
-  return textTable(
-    [...head, "image"],
-    rows.map(({ cells, image }) => [...cells, shortImage(image, room)]),
-  );
+  const others = rows.map(({ cells }) => cells);
+  const used = Math.max(...textTable(head, others).map((line) => line.length)) + "  ".length;
+  const room = Math.max(LEAST_IMAGE_WIDTH, columns - used);
+  const whole = rows.map(({ cells, image }) => [...cells, shortImage(image, room)]);
+  return textTable([...head, "image"], whole);
 }
 
 /** Why replicas run nowhere: a line for each reason. */
 function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): string[] {
   const names = new Map<string, string[]>();
-  for (const replica of replicas.filter(
-    (one) => one.mesos.length === 0 && !isStopped(one) && !hasCompleted(one),
-  )) {
+  for (const replica of replicas) {
+    if (replica.mesos.length > 0 || isStopped(replica) || hasCompleted(replica)) continue;
     const why = replica.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
     names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
   }

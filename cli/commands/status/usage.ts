@@ -5,7 +5,7 @@ import { namesByAddress } from "../../../client/cluster/nodes";
 import { replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { progress } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text-table";
-import type { StatusWords } from "./words";
+import type { StatusWords } from "./status-table";
 
 const MIB = 2 ** 20;
 
@@ -32,17 +32,11 @@ export async function askUsage(
 }
 
 export function usageOf(replicas: readonly ReplicaStatus[], measured: readonly TaskUsage[]): ReplicaUsage[] {
-  const names = [...new Set(replicas.map(replicaName))];
-  return names.map((name) => {
-    const { mesos, restarts } = replicas
-      .filter((replica) => replicaName(replica) === name)
-      .at(-1) as ReplicaStatus;
-    return {
-      copy: name,
-      restarts,
-      ...measured.find(({ framework }) => framework === mesos.at(-1)?.framework),
-    };
-  });
+  return [...new Map(replicas.map((one) => [replicaName(one), one]))].map(([copy, { mesos, restarts }]) => ({
+    copy,
+    restarts,
+    ...measured.find(({ framework }) => framework === mesos.at(-1)?.framework),
+  }));
 }
 
 /** The table of usage, and remarks on replicas that need other limits. The rules are the same as on the monitoring page. */

@@ -4,6 +4,7 @@ import { lockFolder } from "../../../client/stacks/folder-lock";
 import { outputFolder, stackNames } from "../../../client/stacks/stack-files";
 import { synthesize } from "../../../client/stacks/synthesize";
 import { progress } from "../../../client/terminal/print";
+import { succeeds } from "../../../lib/contracts/attempt";
 import { isOlder } from "./changelog";
 import { type Installation, manifestIn, PACKAGE, packageFolder, programOf, type Work } from "./installation";
 import { mergeClone } from "./merge-clone";
@@ -38,7 +39,9 @@ export async function installVersion(
       errors.length > 0
         ? ["nothing was deployed, but the earlier version could not be restored in full:", ...errors]
         : ["nothing was deployed, and the project keeps its version"];
-    if (hasTouchedStacks && stackNames(project).length > 0) outcome.push(...restoreStacks(project));
+    // This replaces what the failed synth has written. The folder may hold states, so it is not restored from a copy.
+    if (hasTouchedStacks && stackNames(project).length > 0 && !succeeds(() => synthesize(project)))
+      outcome.push("the synth fails with that version too; correct your program first");
     throw new Error([reason, ...outcome].join("\n"), { cause: error });
   }
   undo.discard();
@@ -60,14 +63,4 @@ async function install(work: Work, source: Source): Promise<void> {
     );
   if (!fs.existsSync(programOf(work)))
     throw new Error("the source is older than this command; name a newer one");
-}
-
-/** Replaces what the failed synth has written. The folder may hold states, so it is not restored from a copy. @returns advice */
-function restoreStacks(project: string): string[] {
-  try {
-    synthesize(project);
-    return [];
-  } catch {
-    return ["the synth fails with that version too; correct your program first"];
-  }
 }

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { succeeds } from "../../../lib/contracts/attempt";
 
 /** The folder in `node_modules` with its earlier content. npm, git and synths all ignore it there. */
 const KEPT = ".before-upgrade";
@@ -71,14 +72,6 @@ function linkTree(source: string, target: string): void {
     const [from, to] = [path.join(source, entry.name), path.join(target, entry.name)];
     if (entry.isDirectory()) linkTree(from, to);
     else if (entry.isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(from), to);
-    else linkFile(from, to);
-  }
-}
-
-function linkFile(from: string, to: string): void {
-  try {
-    fs.linkSync(from, to);
-  } catch {
-    fs.copyFileSync(from, to);
+    else if (!succeeds(() => fs.linkSync(from, to))) fs.copyFileSync(from, to);
   }
 }

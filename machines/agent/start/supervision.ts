@@ -1,5 +1,6 @@
 /** Chooses the programs that stay beside a task, and tells them how it runs. They are in Perl, for its system calls and its small size. */
 import type { ContainerStart, Init } from "../../../lib/contracts/container-spec";
+import { SIGNALS } from "../../../lib/contracts/signals";
 import type { Image } from "./image";
 import { type LaunchInfo, variablesOf } from "./launch-info";
 import { capabilityNumbers } from "./limits";
@@ -10,11 +11,6 @@ export const TASK_STATE = "/run/cdktf-mesos-task";
 
 /** These reap zombies themselves, and fail or warn unless they are process 1. */
 const INITS = /^\/init$|(^|\/)(tini|tini-static|dumb-init|catatonit|s6-svscan|my_init)$/;
-
-/** By their numbers in Linux, from 1 on. */
-const SIGNALS =
-  `HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ
-  VTALRM PROF WINCH IO PWR SYS`.split(/\s+/);
 
 const [FIRST_REALTIME, LAST_REALTIME] = [34, 64];
 

@@ -1,6 +1,5 @@
 import { type ReplicaStatus, isHealthy } from "../../../../client/cluster/replicas";
-import { replicaTable, statusLines } from "../../../../cli/commands/status/status-table";
-import { TERMINAL_WORDS } from "../../../../cli/commands/status/words";
+import { replicaTable, statusLines, TERMINAL_WORDS } from "../../../../cli/commands/status/status-table";
 
 type Task = ReplicaStatus["mesos"][number];
 

@@ -1,6 +1,6 @@
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import { usageLines, usageOf } from "../../../../cli/commands/status/usage";
-import { SCRIPT_WORDS, TERMINAL_WORDS } from "../../../../cli/commands/status/words";
+import { SCRIPT_WORDS, TERMINAL_WORDS } from "../../../../cli/commands/status/status-table";
 import { AGENT_STATE, statistics } from "../../../agent/metrics/agent-state";
 import { agentJson, masterState } from "../../../launcher/support/mesos-state";
 import { TestHost } from "../../../launcher/support/test-host";

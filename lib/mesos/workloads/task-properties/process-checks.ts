@@ -2,18 +2,8 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateKnown } from "../../../private/known-at-synth";
+import { SIGNALS } from "../../../contracts/signals";
 import { validateTexts } from "./text-checks";
-
-/**
- * The signals of Linux on x86 and ARM, from number 1 on.
- *
- * @see https://man7.org/linux/man-pages/man7/signal.7.html
- */
-const SIGNALS = [
-  ...["HUP", "INT", "QUIT", "ILL", "TRAP", "ABRT", "BUS", "FPE", "KILL", "USR1", "SEGV", "USR2", "PIPE"],
-  ...["ALRM", "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ"],
-  ...["VTALRM", "PROF", "WINCH", "IO", "PWR", "SYS"],
-];
 
 /** The real-time signals, as glibc and Docker name them. */
 const REAL_TIME = /^(?:RTMIN(?:\+(?:[1-9]|1[0-5]))?|RTMAX(?:-(?:[1-9]|1[0-4]))?)$/;
