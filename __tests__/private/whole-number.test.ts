@@ -1,6 +1,6 @@
 import { TerraformVariable } from "cdktf";
-import { validateKnownNumber, validateWholeNumber } from "../../lib/private/whole-number";
 import { testCluster, testNetwork, testStack } from "../support/stacks";
+import { validateKnownNumber, validateWholeNumber } from "../../lib/private/value-checks";
 
 describe("validateWholeNumber", () => {
   test.each([1, 2, 6])("accepts %d of 1 to 6", (value) => {

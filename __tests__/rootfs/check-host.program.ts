@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { ArtifactRoute } from "../../lib/machine/artifact-route";
-import { sourceUrlsFile } from "../../lib/mesos/cluster/hosts/source-urls";
 import { NodeSandbox } from "./node-sandbox";
+import { sourceUrlsFile } from "../../lib/mesos/cluster/hosts/shared-host-files";
 
 const SCRIPT = "opt/cdktf-mesos/bin/check-host";
 const HEADING =

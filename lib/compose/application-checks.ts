@@ -1,10 +1,8 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
 import { validateNetworks } from "../network/cidr-checks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
-import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
 import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
@@ -16,6 +14,8 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { ReadProject } from "./reading/project";
 import { entriesOf, find, membersOf } from "./reading/tree";
+import { validateKnown, validateKnownList } from "../private/value-checks";
+import { statsOf } from "../private/file-kind";
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {
   dependsOn: "objects",

@@ -1,11 +1,11 @@
 /** Reads the files of an application with the variables of the user's shell. */
-import { statsOf } from "../private/file-stats";
 import { hasPassword, isSecretName } from "../private/passwords";
 import { Fatal, Findings } from "./reading/findings";
 import { filesIn, locate } from "./reading/location";
 import { type ProjectSource, type ReadProject, readProject } from "./reading/project";
 import { type Environment, setterOf, shellVariables } from "./reading/shell";
 import type { VariableUse } from "./reading/used-variables";
+import { statsOf } from "../private/file-kind";
 
 type Source = Omit<ProjectSource, "shell">;
 

@@ -43,14 +43,9 @@ export interface ServiceData {
 }
 
 /** Data that a service would no longer find. */
-export interface DataLoss {
-  /** The service after the deploy, and before it. */
-  readonly task: string;
+export interface DataLoss extends Pick<ServiceData, "task" | "application" | "isTask" | "isJob"> {
+  /** The service before the deploy. The inherited members describe it afterwards. */
   readonly formerTask: string;
-  /** These three are as in `ServiceData`, after the deploy. */
-  readonly application?: string;
-  readonly isTask?: boolean;
-  readonly isJob?: boolean;
   /** Empty for the unknown paths of an image's `VOLUME`. */
   readonly path: string;
   /** Absent if the data is in the container. */
@@ -160,21 +155,8 @@ function lossesOf(
     const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
     const { task, application, isTask, isJob } = now;
-    return [
-      {
-        task,
-        formerTask: old.task,
-        application,
-        isTask,
-        isJob,
-        path,
-        from,
-        to,
-        isOfImage,
-        isUncertain,
-        entry,
-      },
-    ];
+    const service = { task, formerTask: old.task, application, isTask, isJob };
+    return [{ ...service, path, from, to, isOfImage, isUncertain, entry }];
   });
   // With a mount, the user has said where the container has its data.
   return losses

@@ -1,7 +1,8 @@
 /** The answer to the request `declarations`. */
 import type { Policy } from "./policy-format";
 import type { Scale } from "./scale-format";
-import type { TaskVersion } from "./task-spec";
+import type { Forwarding } from "./summary-format";
+import type { RouteSpec, TaskVersion } from "./task-spec";
 
 /** A service or a job that the masters want. */
 export interface Declaration {
@@ -40,24 +41,7 @@ export interface Declaration {
 
 /** The routes and published ports of a service, as a deploy uploads them or the masters list them. */
 export interface Routes {
-  readonly routes?: readonly {
-    readonly host?: string;
-    readonly path?: string;
-    readonly port?: number;
-    readonly pathMatch?: string;
-    readonly taskPath?: string;
-    readonly redirectTo?: string;
-    readonly cidrs?: readonly string[];
-    readonly certificate?: string;
-    /** The upload has this if the route has a password, and the masters have `hasPassword`. */
-    readonly user?: string;
-    readonly hasPassword?: boolean;
-  }[];
-  readonly ports?: readonly {
-    readonly protocol: string;
-    readonly port: number;
-    readonly taskPort: number;
-    readonly cidrs: readonly string[];
-    readonly keepClientAddress?: boolean;
-  }[];
+  /** The upload has `user` if a route has a password, and the masters have `hasPassword`. */
+  readonly routes?: readonly (Partial<RouteSpec> & { readonly hasPassword?: boolean })[];
+  readonly ports?: readonly (Omit<Forwarding, "cidrs"> & { readonly cidrs: readonly string[] })[];
 }

@@ -172,9 +172,6 @@ export function wordReference(secret: string): string {
   return `$(${secret})`;
 }
 
-/** Prefix of all our labels. */
-export const LABEL_PREFIX = "cdktf-mesos:";
-
 /** The most replicas that a service may have. */
 export const MOST_REPLICAS = 1000;
 

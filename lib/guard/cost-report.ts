@@ -7,13 +7,13 @@ import { providersOf } from "../private/aws-provider";
 import { watchSynth, writableStackFolder } from "../private/synth-output";
 import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
-import { validateKnownNumber } from "../private/whole-number";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 import { configurationOf, resolve, variableIn } from "./configuration";
 import { budgetProblem, costPage, costText } from "./cost-text";
 import { type Costs, costsIn, withOtherRegions } from "./costs";
 import { priceTable } from "./prices";
 import { CHARGED, usageOf } from "./usage";
+import { validateKnownNumber } from "../private/value-checks";
 
 /** Properties for `CostReport`. */
 export interface CostReportProps {

@@ -2,7 +2,7 @@ import { DataAwsAmi } from "@cdktf/provider-aws/lib/data-aws-ami";
 import { DataAwsPartition } from "@cdktf/provider-aws/lib/data-aws-partition";
 import { Fn, Token } from "cdktf";
 import type { Construct } from "constructs";
-import { validateIdentifier } from "../private/identifier";
+import { validateIdentifier } from "../private/value-checks";
 
 /** Accounts that publish images, by AWS partition: commercial regions, GovCloud and China share none. */
 type Publishers = Readonly<Record<string, string>>;

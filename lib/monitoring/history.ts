@@ -3,10 +3,10 @@ import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
-import { validateFlag } from "../mesos/workloads/task-properties/flag-check";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { Volumes } from "../mesos/workloads/volumes/volumes";
 import type { MonitoringProps } from "./monitoring-props";
+import { validateFlag } from "../private/value-checks";
 
 /** Size of the volume of Prometheus, in GiB. It cannot follow the number of tasks, as a disk never shrinks. */
 export const DEFAULT_HISTORY_GIB = 10;

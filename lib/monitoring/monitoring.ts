@@ -6,8 +6,6 @@ import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
-import { validateRegistry } from "../private/docker-registry";
-import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
 import type { AlertOptions } from "./alert-options";
 import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
@@ -29,6 +27,8 @@ import { validateCharts, validatePageRoute } from "./validate-page";
 import { fitSize, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { validateWholeNumber } from "../private/value-checks";
+import { validateRegistry } from "../private/docker-image";
 
 /**
  * Prometheus as a task of the cluster, with a page that shows what is wrong and what to do, and optionally alerts by mail or chat.

@@ -3,10 +3,10 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { TaskSecret, validateTaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
-import { validateWholeNumber } from "../private/whole-number";
 import { type AlertOptions, channelVariable, type MailOptions, URL_CHANNELS } from "./alert-options";
 import { TerraformData } from "../private/terraform-data";
 import { channelSecrets } from "./alertmanager-config";
+import { validateWholeNumber } from "../private/value-checks";
 
 const HOST = "[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?";
 const ADDRESS = {

@@ -3,10 +3,10 @@ import { ValidationError } from "../errors";
 import { deterministicGzip } from "../machine/cloud-config";
 import { validateTaskName } from "../mesos/workloads/task-properties/text-checks";
 import { shellWord } from "../contracts/shell-word";
-import { validateWholeNumber } from "../private/whole-number";
 import type { MonitoredTask } from "./monitoring-props";
 import type { OwnTask } from "./own-tasks";
 import { plural } from "../contracts/plural";
+import { validateWholeNumber } from "../private/value-checks";
 
 /** Linux allows 128 KiB for an argument, and Mesos needs some of that itself. */
 const MOST_BYTES = 115_000;

@@ -1,8 +1,8 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
-import { validateWholeNumber } from "../private/whole-number";
 import { Cidr, formatCidr, subnetAt } from "../contracts/ipv4";
 import { FIXED_SUBNET_PREFIX } from "./subnet-cidrs";
+import { validateWholeNumber } from "../private/value-checks";
 
 /** Allocates the /28 networks of a reserved range, one after the other. */
 export class CidrAllocator {

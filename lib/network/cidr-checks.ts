@@ -1,18 +1,16 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { validateKnownList } from "../private/known-at-synth";
 import { validateKind } from "../private/property-kinds";
 import { parseNetwork } from "../contracts/ipv4";
 import { isIpv6Cidr } from "./ipv6";
+import { shown, validateCount, validateKnownList } from "../private/value-checks";
 
 const MOST_NETWORKS = 1000;
 
 /**
  * Refuses texts that are not networks. If the list is a token (a Terraform variable), the variable's own
  * validation checks it.
- *
- * @throws ValidationError naming the property and the value
  */
 export function validateCidrs(scope: Construct, property: string, cidrs: string[]): void {
   if (Token.isUnresolved(cidrs)) return;
@@ -20,17 +18,13 @@ export function validateCidrs(scope: Construct, property: string, cidrs: string[
     if (!Token.isUnresolved(cidr) && parseNetwork(cidr) === undefined) {
       throw new ValidationError(
         scope,
-        `'${property}' must hold networks like "203.0.113.7/32", got ${JSON.stringify(cidr)}`,
+        `'${property}' must hold networks like "203.0.113.7/32", got ${shown(cidr)}`,
       );
     }
   }
 }
 
-/**
- * Checks a list of networks that goes into the configuration of the routers. Its entries may be tokens.
- *
- * @throws ValidationError naming the property, the value and the rule
- */
+/** Checks a list of networks that goes into the configuration of the routers. Its entries may be tokens. */
 export function validateNetworks(
   scope: Construct,
   property: string,
@@ -40,16 +34,14 @@ export function validateNetworks(
   validateKind(scope, property, cidrs, { kind: "texts" });
   if (cidrs === undefined) return;
   validateKnownList(scope, property, cidrs);
-  if (cidrs.length > MOST_NETWORKS) {
-    throw new ValidationError(scope, `'${property}' must be at most ${MOST_NETWORKS}, got ${cidrs.length}`);
-  }
+  validateCount(scope, property, cidrs, MOST_NETWORKS);
   for (const cidr of cidrs) {
     if (!allowsIpv6 || Token.isUnresolved(cidr) || !cidr.includes(":"))
       validateCidrs(scope, property, [cidr]);
     else if (!isIpv6Cidr(cidr)) {
       throw new ValidationError(
         scope,
-        `'${property}' must hold networks like "2001:db8:1::/48", got ${JSON.stringify(cidr)}; for one address, end it with /128`,
+        `'${property}' must hold networks like "2001:db8:1::/48", got ${shown(cidr)}; for one address, end it with /128`,
       );
     }
   }

@@ -7,10 +7,10 @@ import {
 import { IamRole as AwsRole } from "@cdktf/provider-aws/lib/iam-role";
 import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { Construct } from "constructs";
-import { validateIdentifier } from "../private/identifier";
-import { validateRetentionDays } from "../private/retention-days";
 import { tags } from "../private/tags";
 import { refuseHcl } from "../private/refuse-hcl";
+import { validateIdentifier, validateRetentionDays } from "../private/value-checks";
+import { allowing } from "../private/iam-policy";
 
 /** Arguments of an `aws_flow_log` that define the destination of its records. */
 type Destination = Pick<
@@ -33,7 +33,7 @@ export class FlowLogs {
   public static cloudWatch(days: number, keyArn?: string): FlowLogs {
     return new FlowLogs((scope, owner) => {
       validateRetentionDays(scope, "flowLogs", days);
-      if (keyArn !== undefined) validateIdentifier(scope, "flowLogs", keyArn);
+      validateIdentifier(scope, "flowLogs", keyArn);
       return toCloudWatch(scope, owner, days, keyArn);
     });
   }
@@ -78,7 +78,7 @@ function toCloudWatch(scope: Construct, owner: string, days: number, kmsKeyId?: 
   const role = new AwsRole(scope, "Role", {
     namePrefix: `${owner}-flow-`,
     description: `Flow logs of the network ${owner}; may write to their log group`,
-    assumeRolePolicy: policy({
+    assumeRolePolicy: allowing({
       Principal: { Service: "vpc-flow-logs.amazonaws.com" },
       Action: "sts:AssumeRole",
       // Only flow logs of this account may assume the role.
@@ -90,7 +90,7 @@ function toCloudWatch(scope: Construct, owner: string, days: number, kmsKeyId?: 
   });
   const rights = new AwsRolePolicy(scope, "Rights", {
     role: role.name,
-    policy: policy({
+    policy: allowing({
       Action: [
         "logs:CreateLogStream",
         "logs:DescribeLogGroups",
@@ -106,8 +106,4 @@ function toCloudWatch(scope: Construct, owner: string, days: number, kmsKeyId?: 
     iamRoleArn: role.arn,
     dependsOn: [rights],
   };
-}
-
-function policy(statement: object): string {
-  return JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", ...statement }] });
 }

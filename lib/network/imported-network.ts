@@ -2,11 +2,11 @@ import { type ITerraformDependable, Token, type TerraformProvider } from "cdktf"
 import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { followProvider } from "../private/aws-provider";
-import { validateIdentifier } from "../private/identifier";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 import { addressAt, Cidr, cidrContains, parseNetwork } from "../contracts/ipv4";
 import { CidrAllocator } from "./cidr-allocator";
 import type { INetwork } from "./i-network";
+import { shown, validateIdentifier, validateKnownList } from "../private/value-checks";
 
 /** Attributes of an existing VPC, for `Network.fromAttributes`. */
 export interface NetworkAttributes {
@@ -170,7 +170,7 @@ function reservedRange(
       secondaryCidrs === undefined ? "" : ` or 'secondaryCidrs' ${JSON.stringify(secondaryCidrs)}`;
     throw new ValidationError(
       scope,
-      `'reservedCidr' must lie inside 'vpcCidr' ${JSON.stringify(vpcCidr)}${others}, got ${JSON.stringify(reservedCidr)}; ` +
+      `'reservedCidr' must lie inside 'vpcCidr' ${JSON.stringify(vpcCidr)}${others}, got ${shown(reservedCidr)}; ` +
         "if the VPC has more ranges, add them to 'secondaryCidrs'",
     );
   }
@@ -187,35 +187,32 @@ function validateMasterAddresses(
     const address = Token.isUnresolved(text) ? undefined : parseNetwork(`${text}/32`);
     const isInside = address !== undefined && ranges.some((range) => cidrContains(range, address));
     if (isInside && masterAddresses.indexOf(text) === index) continue;
-    const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
     throw new ValidationError(
       scope,
-      `'masterAddresses' must hold different literal addresses of the VPC, like "${addressAt(ranges[0] as Cidr, 10)}", got ${got}`,
+      `'masterAddresses' must hold different literal addresses of the VPC, like "${addressAt(ranges[0] as Cidr, 10)}", got ${shown(text)}`,
     );
   }
 }
 
 function literalCidr(scope: Construct, property: string, text: string): Cidr {
-  const cidr = Token.isUnresolved(text) ? undefined : parseNetwork(text);
-  if (cidr === undefined) {
-    const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
-    throw new ValidationError(
-      scope,
-      `'${property}' must be a literal network like "10.0.0.0/16", got ${got}`,
-    );
-  }
-  return cidr;
+  const cidr = parseNetwork(text);
+  if (cidr !== undefined) return cidr;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be a literal network like "10.0.0.0/16", got ${shown(text)}`,
+  );
 }
 
-function refuseUnknownList(scope: Construct, property: string, list: string[], fix = ""): void {
-  if (!Token.isUnresolved(list)) return;
-  throw new ValidationError(scope, `'${property}' must be a list known at synth, got a token${fix}`);
+/** Not even its entries may be tokens, so the advice of `validateKnownList` would be wrong. */
+function refuseUnknownList(scope: Construct, property: string, list: string[]): void {
+  if (Token.isUnresolved(list))
+    throw new ValidationError(scope, `'${property}' must be a list known at synth, got a token`);
 }
 
 function validateLists(scope: Construct, attributes: NetworkAttributes): void {
   for (const property of ["availabilityZones", ...SUBNET_LISTS] as const) {
     const list = attributes[property] ?? [];
-    refuseUnknownList(scope, property, list, "; give the list itself, its entries may be tokens");
+    validateKnownList(scope, property, list);
     for (const entry of list) validateIdentifier(scope, property, entry);
   }
   const zones = attributes.availabilityZones.length;

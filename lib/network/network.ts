@@ -8,24 +8,27 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { followProvider, chosenProvider } from "../private/aws-provider";
 import { requireAwsProvider } from "../private/aws-provider-version";
-import { validateIdentifier } from "../private/identifier";
-import { keepAttribute } from "../private/kept-value";
-import { validateKnown } from "../private/known-at-synth";
+import { addCheck, keepAttribute } from "../private/kept-value";
 import { validateOwnerName } from "../private/owner-name";
 import { tags } from "../private/tags";
-import { validateWholeNumber } from "../private/whole-number";
 import { Cidr, formatCidr, parseNetwork } from "../contracts/ipv4";
 import { CidrAllocator } from "./cidr-allocator";
 import type { FlowLogs } from "./flow-logs";
 import { ImportedNetwork, NetworkAttributes } from "./imported-network";
-import { PrivateSubnets } from "./private-subnets";
-import { PublicSubnets } from "./public-subnets";
 import type { ZoneSubnet } from "./zone-subnet";
 import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
 import { plural } from "../contracts/plural";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 import { refuseHcl } from "../private/refuse-hcl";
+import {
+  shown,
+  validateIdentifier,
+  validateKnown,
+  validateLiteral,
+  validateWholeNumber,
+} from "../private/value-checks";
+import { PrivateSubnets, PublicSubnets } from "./subnets";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
 export enum NatGateways {
@@ -143,13 +146,13 @@ export class Network extends Construct implements INetwork {
     props.flowLogs?._record(this, owner, vpcId);
 
     const gateway = new AwsInternetGateway(this, "InternetGateway", { vpcId, tags: tags(owner, "internet") });
-    const publicSubnets = new PublicSubnets(this, "Public", {
-      owner,
-      vpcId,
-      internetGatewayId: gateway.id,
-      zones: this.availabilityZones,
-      cidrs: cidrs.publicCidrs,
-    });
+    const common = { owner, vpcId, zones: this.availabilityZones };
+    const publicSubnets = new PublicSubnets(
+      this,
+      "Public",
+      { ...common, cidrs: cidrs.publicCidrs },
+      gateway.id,
+    );
     this.publicSubnetIds = publicSubnets.subnetIds;
     this.publicRouteTableIds = this.availabilityZones.map(() => publicSubnets.routeTableId);
 
@@ -157,11 +160,9 @@ export class Network extends Construct implements INetwork {
     const privateSubnets =
       (props.privateSubnets ?? natGateways !== NatGateways.NONE)
         ? new PrivateSubnets(this, "Private", {
-            owner,
-            vpcId,
-            zones: this.availabilityZones,
+            ...common,
             cidrs: cidrs.privateCidrs,
-            natSubnetIds: natSubnetIds(natGateways, publicSubnets.subnetIds),
+            natSubnetIds: publicSubnets.subnetIds.slice(0, NAT_COUNTS[natGateways]),
             internetAccess: publicSubnets.internetAccess,
           })
         : undefined;
@@ -230,6 +231,8 @@ function keepRegion(scope: Construct, vpc: AwsVpc): void {
   keepAttribute(vpc, "region", region, refusal);
 }
 
+const NAT_COUNTS = { [NatGateways.NONE]: 0, [NatGateways.ONE]: 1, [NatGateways.ONE_PER_ZONE]: MAX_ZONES };
+
 /** Letters of the zones to choose from: a fixed set, which does not grow when a region gets another zone. */
 const ZONE_LETTERS = ["a", "b", "c", "d", "e", "f"];
 
@@ -244,30 +247,14 @@ function availableZones(scope: Construct, zones: number): string[] {
     ],
   });
   refuseHcl(scope);
-  lookup.lifecycle = {
-    postcondition: [
-      {
-        condition: `\${length(self.names) >= ${zones}}`,
-        errorMessage: `${scope.node.path}: 'zones' is ${zones}, but the region has fewer zones; lower 'zones' or choose another region`,
-      },
-    ],
-  };
+  const message = `${scope.node.path}: 'zones' is ${zones}, but the region has fewer zones; lower 'zones' or choose another region`;
+  addCheck(lookup, "postcondition", `length(self.names) >= ${zones}`, message);
   return Array.from({ length: zones }, (_, index) => Fn.element(lookup.names, index) as string);
-}
-
-function natSubnetIds(natGateways: NatGateways, publicSubnetIds: string[]): string[] {
-  switch (natGateways) {
-    case NatGateways.NONE:
-      return [];
-    case NatGateways.ONE:
-      return publicSubnetIds.slice(0, 1);
-    case NatGateways.ONE_PER_ZONE:
-      return publicSubnetIds;
-  }
 }
 
 function validateNatGateways(scope: Construct, props: NetworkProps): NatGateways {
   const natGateways = props.natGateways ?? NatGateways.NONE;
+  validateLiteral(scope, "natGateways", natGateways, /^(?:none|one|one-per-zone)$/, "one of NatGateways");
   if (natGateways !== NatGateways.NONE && props.privateSubnets === false) {
     throw new ValidationError(
       scope,
@@ -296,10 +283,7 @@ function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
   validateKnown(scope, "cidr", text, 'the range itself, like "10.0.0.0/16"');
   const cidr = parseNetwork(text);
   if (cidr === undefined) {
-    throw new ValidationError(
-      scope,
-      `'cidr' must be a network like "10.0.0.0/16", got ${JSON.stringify(text)}`,
-    );
+    throw new ValidationError(scope, `'cidr' must be a network like "10.0.0.0/16", got ${shown(text)}`);
   }
   const longest = longestPrefix(zones);
   if (cidr.prefix < 16 || cidr.prefix > longest) {
@@ -307,7 +291,7 @@ function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
       cidr.prefix < 16
         ? "no larger than a /16, the largest AWS takes"
         : `at most a /${longest} to hold the subnets of ${plural(zones, "zone")}`;
-    throw new ValidationError(scope, `'cidr' must be ${rule}, got ${JSON.stringify(text)}`);
+    throw new ValidationError(scope, `'cidr' must be ${rule}, got ${shown(text)}`);
   }
   return cidr;
 }

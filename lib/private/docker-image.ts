@@ -1,3 +1,7 @@
+import { type IConstruct } from "constructs";
+import { Token } from "cdktf";
+import { ValidationError } from "../errors";
+
 const REGISTRY = /(?:localhost|[a-zA-Z0-9][\w-]*\.[\w.-]*|[a-zA-Z0-9][\w.-]*(?=:))(?::\d+)?\//.source;
 const PATH = /[a-z0-9]+(?:(?:[/._]|__|-+)[a-z0-9]+)*/.source;
 const DIGEST = /sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}/.source;
@@ -16,4 +20,20 @@ export function imageNameHint(name: string): string {
     return "; a digest is sha256: and 64 lower-case hexadecimal digits";
   const hasCapitals = !DOCKER_IMAGE.test(withoutDigest) && DOCKER_IMAGE.test(withoutDigest.toLowerCase());
   return hasCapitals ? "; registries take only paths in lower case" : "";
+}
+
+/** Refuses a `registry` with which the names of images would not be valid. */
+export function validateRegistry(scope: IConstruct, registry: string | undefined): void {
+  if (
+    registry === undefined ||
+    Token.isUnresolved(registry) ||
+    DOCKER_IMAGE.test(`${registry}/library/mongo:3.4`)
+  ) {
+    return;
+  }
+  throw new ValidationError(
+    scope,
+    `'registry' must be a Docker registry like "registry.example:5000/mirror", got ${JSON.stringify(registry)}` +
+      imageNameHint(`${registry}/mongo`),
+  );
 }

@@ -1,3 +1,4 @@
+import * as fs from "node:fs";
 import type { Stats } from "node:fs";
 
 /** As in git, a file is only executable or not: other rights differ from one computer to the next. */
@@ -9,4 +10,9 @@ export function kindOf(stats: Stats): FileKind | undefined {
   if (stats.isDirectory()) return "folder";
   if (!stats.isFile()) return undefined;
   return stats.mode & 0o100 ? "program" : "file";
+}
+
+/** The stats of a file or folder, following links; `undefined` if there is none. */
+export function statsOf(path: string): fs.Stats | undefined {
+  return fs.existsSync(path) ? fs.statSync(path) : undefined;
 }

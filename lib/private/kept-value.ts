@@ -35,15 +35,16 @@ export function keepAttribute(
   refusal?: (live: string) => string,
 ): void {
   const live = `self.${attribute}`;
-  const condition = `\${${live} == ${value}}`;
-  const { ignoreChanges = [], postcondition = [], ...lifecycle } = resource.lifecycle ?? {};
-  if (postcondition.some((check) => check.condition === condition)) return;
-  const check = refusal && { condition, errorMessage: refusal(`\${${live}}`) };
-  resource.lifecycle = {
-    ...lifecycle,
-    ignoreChanges: [...new Set([...ignoreChanges, attribute])],
-    postcondition: check ? [...postcondition, check] : resource.lifecycle?.postcondition,
-  };
+  const condition = `${live} == ${value}`;
+  if (resource.lifecycle?.postcondition?.some((check) => check.condition === `\${${condition}}`)) return;
+  ignoreChanges(resource, attribute);
+  if (refusal) addCheck(resource, "postcondition", condition, refusal(`\${${live}}`));
+}
+
+/** Keeps the live value of an attribute, whatever the program declares. */
+export function ignoreChanges(resource: TerraformResource, attribute: string): void {
+  const all = new Set([...(resource.lifecycle?.ignoreChanges ?? []), attribute]);
+  resource.lifecycle = { ...resource.lifecycle, ignoreChanges: [...all] };
 }
 
 /**
@@ -52,7 +53,7 @@ export function keepAttribute(
  * @param condition in Terraform's language
  */
 export function addCheck(
-  resource: TerraformResource,
+  resource: Pick<TerraformResource, "lifecycle">,
   kind: "precondition" | "postcondition",
   condition: string,
   errorMessage: string,

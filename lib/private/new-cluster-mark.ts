@@ -1,6 +1,7 @@
 import { dependable } from "cdktf";
 import { NEW_CLUSTER_MARK } from "../contracts/format";
 import type { TerraformData } from "./terraform-data";
+import { ignoreChanges } from "./kept-value";
 
 /** Conditions on the format in which a cluster was created. A migration does not change them. */
 export interface ClusterMark {
@@ -13,8 +14,7 @@ export interface ClusterMark {
 /** Gives a resource that clusters of all formats have a trigger that is only stored when the resource is created, and never replaces it. */
 export function markNewCluster(resource: TerraformData): ClusterMark {
   resource.addOverride("triggers_replace", NEW_CLUSTER_MARK);
-  const ignoreChanges = [...new Set([...(resource.lifecycle?.ignoreChanges ?? []), "triggers_replace"])];
-  resource.lifecycle = { ...resource.lifecycle, ignoreChanges };
+  ignoreChanges(resource, "triggers_replace");
   const stored = `${dependable(resource)}.triggers_replace`;
   return { isMarked: `(${stored} != null)`, isPresent: `(${stored} == "${NEW_CLUSTER_MARK}")` };
 }

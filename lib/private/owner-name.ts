@@ -1,6 +1,6 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
-import { validateKnown } from "./known-at-synth";
+import { shown, validateKnown } from "./value-checks";
 
 /** Maximum length of a name: the name prefix of a role in AWS has at most 38 characters, and the library appends up to 6. */
 const MAX_LENGTH = 32;
@@ -12,14 +12,10 @@ export function isOwnerName(name: string): boolean {
   return name.length <= MAX_LENGTH && NAME.test(name);
 }
 
-/**
- * Refuses a name that cannot be the prefix of every AWS name and tag.
- *
- * @throws ValidationError naming the property, the value and the rule
- */
+/** Refuses a name that cannot be the prefix of every AWS name and tag. */
 export function validateOwnerName(scope: IConstruct, property: string, name: string): void {
   const refuse = (rule: string) =>
-    new ValidationError(scope, `'${property}' must ${rule}, got ${JSON.stringify(name)}`);
+    new ValidationError(scope, `'${property}' must ${rule}, got ${shown(name)}`);
   validateKnown(scope, property, name);
   if (name.length > MAX_LENGTH) throw refuse(`have at most ${MAX_LENGTH} characters`);
   if (!NAME.test(name)) {

@@ -39,8 +39,6 @@ export type PropertyKinds<Props> = { readonly [Name in keyof Props]?: PropertyKi
 /**
  * Refuses properties that are missing or of the wrong kind. `tsx` and plain JavaScript run a program without a check of its types, and
  * it would fail far from the cause, or not at all.
- *
- * @throws ValidationError naming the property and the value
  */
 export function validateKinds<Props extends object>(
   scope: IConstruct,
@@ -50,17 +48,11 @@ export function validateKinds<Props extends object>(
     optional,
   }: { readonly required: PropertyKinds<Props>; readonly optional: PropertyKinds<Props> },
 ): void {
-  for (const [name, kind] of entries({ ...required, ...optional })) {
-    const isRequired = name in required;
-    validateKind(scope, String(name), props[name], { kind, isRequired });
-  }
+  for (const [name, kind] of Object.entries({ ...required, ...optional }) as [string, PropertyKind][])
+    validateKind(scope, name, props[name as keyof Props], { kind, isRequired: name in required });
 }
 
-/**
- * Refuses a property that is missing or of the wrong kind.
- *
- * @throws ValidationError naming the property and the value
- */
+/** Refuses a property that is missing or of the wrong kind. */
 export function validateKind(
   scope: IConstruct,
   name: string,
@@ -68,13 +60,8 @@ export function validateKind(
   { kind, isRequired = false }: { readonly kind: PropertyKind; readonly isRequired?: boolean },
 ): void {
   const { words, is } = KINDS[kind];
-  if (value === undefined) {
-    if (!isRequired) return;
-    throw new ValidationError(scope, `'${name}' must be ${words}, got nothing`);
-  }
-  if (!Token.isUnresolved(value) && !is(value)) {
-    throw new ValidationError(scope, `'${name}' must be ${words}, got ${given(kind, value)}`);
-  }
+  if (value === undefined ? !isRequired : Token.isUnresolved(value) || is(value)) return;
+  throw new ValidationError(scope, `'${name}' must be ${words}, got ${given(kind, value)}`);
 }
 
 /**
@@ -98,14 +85,11 @@ export function refuseUnknown(
 
 /** A text instead of an object is left out, as it may be a secret: `PASSWORD=…` for an object of variables. */
 function given(kind: PropertyKind, value: unknown): string {
+  if (value === undefined) return "nothing";
   if (kind === "object" && typeof value === "string") return "a string";
   if (Array.isArray(value) && value.some((entry) => Construct.isConstruct(entry)))
     return "a list with a construct; give its name";
   return Array.isArray(value) || !isObject(value) ? JSON.stringify(value) : "an object";
-}
-
-function entries<Props>(kinds: PropertyKinds<Props>): [keyof Props, PropertyKind][] {
-  return Object.entries(kinds) as [keyof Props, PropertyKind][];
 }
 
 function isObject(value: unknown): boolean {

@@ -1,6 +1,10 @@
+import { type IConstruct } from "constructs";
+import { App, LocalBackend } from "cdktf";
 import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { basename, isAbsolute, resolve } from "node:path";
+import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { dataFolder } from "./local-state";
+import { writableStackFolder } from "./synth-output";
 
 /** The parts that we read of the file in which `terraform init` records the backend of a folder. */
 interface Recorded {
@@ -78,4 +82,20 @@ function given(options: Readonly<Record<string, unknown>>): Record<string, unkno
       return [name, isOptions ? given(value as Record<string, unknown>) : value];
     }),
   );
+}
+
+/**
+ * Lets Terraform go on after the project's folder was renamed. By default, cdktf names each state in that folder by its absolute path.
+ *
+ * @param scope a construct of the program, once its stacks have their backends
+ */
+export function followRenamedProject({ node: { root } }: IConstruct): void {
+  if (!App.isApp(root)) return;
+  for (const backend of root.node.findAll().filter((one) => one instanceof LocalBackend)) {
+    const config = backend.toTerraform().terraform.backend.local as Record<string, unknown>;
+    const folder = writableStackFolder(backend);
+    if (folder === undefined || dirname(String(config.path)) !== process.cwd()) continue;
+    // eslint-disable-next-line no-restricted-properties -- Terraform runs with the same variables
+    keepRecordedBackend(folder, { type: "local", config }, dataFolder(process.env));
+  }
 }

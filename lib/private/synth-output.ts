@@ -3,7 +3,7 @@
  * the last real synth has left in `cdktf.out`.
  */
 import { isAbsolute, join } from "node:path";
-import { App, Aspects, TerraformStack } from "cdktf";
+import { Annotations, App, Aspects, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import { isUnitTest } from "./unit-test";
 
@@ -25,14 +25,24 @@ export function writableStackFolder(scope: IConstruct): string | undefined {
   return outdir && join(outdir, "stacks", TerraformStack.of(scope).node.id);
 }
 
+/** Makes each synth call a function once the program is complete. */
+export function atSynth(scope: IConstruct, visit: () => unknown): void {
+  Aspects.of(scope).add({ visit: (node) => node === scope && visit() });
+}
+
+/** Makes each synth add warnings to a construct, once the program is complete. */
+export function warnAtSynth(scope: IConstruct, warnings: () => readonly (string | undefined)[]): void {
+  atSynth(scope, () => {
+    for (const text of new Set(warnings())) if (text !== undefined) Annotations.of(scope).addWarning(text);
+  });
+}
+
 /** Makes each synth call a function that writes files into the stack's folder. */
 export function writeAtSynth(scope: IConstruct, write: (stackFolder: string) => void): void {
   watchSynth(scope);
-  Aspects.of(scope).add({
-    visit: (node) => {
-      const folder = node === scope && writableStackFolder(scope);
-      if (folder) write(folder);
-    },
+  atSynth(scope, () => {
+    const folder = writableStackFolder(scope);
+    if (folder) write(folder);
   });
 }
 

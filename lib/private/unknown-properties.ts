@@ -37,7 +37,12 @@ export function refuseUnknownProperties(
   );
   for (const [name, value] of Object.entries(props)) {
     if (value === undefined) continue;
-    if (!known.has(name)) throw refusal(scope, struct, prefix, name, [...known.keys()]);
+    // The value is left out, as it may be a secret.
+    if (!known.has(name))
+      throw new ValidationError(
+        scope,
+        `'${prefix}${name}' is not a property of ${struct}; ${advice(name, [...known.keys()])}`,
+      );
     const [, inner, isMany] = /^(\w+)(\*)?$/.exec(known.get(name) ?? "") ?? [];
     if (inner === undefined || !isObject(value)) continue;
     if (!isMany) refuseUnknownProperties(scope, inner as Struct, value, `${prefix}${name}.`);
@@ -48,18 +53,9 @@ export function refuseUnknownProperties(
   }
 }
 
-/** The value is left out, as it may be a secret. */
-function refusal(
-  scope: IConstruct,
-  struct: Struct,
-  prefix: string,
-  name: string,
-  known: readonly string[],
-): ValidationError {
+function advice(name: string, known: readonly string[]): string {
   const meant = misspeltName(name, known, SHORTEST_GUESS) ?? known.find((one) => one.startsWith(name));
-  const fix =
-    meant === undefined ? "remove it, or find the right name in API.md" : `did you mean '${meant}'?`;
-  return new ValidationError(scope, `'${prefix}${name}' is not a property of ${struct}; ${fix}`);
+  return meant === undefined ? "remove it, or find the right name in API.md" : `did you mean '${meant}'?`;
 }
 
 /** An instance of a class has members that nobody means as properties. */

@@ -9,9 +9,7 @@ import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
-import { validateRegistry } from "../private/docker-registry";
 import { validateKind } from "../private/property-kinds";
-import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
 import { SOCK_SHOP_CHARTS } from "./charts";
 import { imageName, keepingSessions, SESSION_DB, SOCK_SHOP_SERVICES, type SockShopService } from "./services";
@@ -19,6 +17,8 @@ import { type SockShopServiceOptions, validateServices } from "./service-options
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { validateWholeNumber } from "../private/value-checks";
+import { validateRegistry } from "../private/docker-image";
 
 /** Properties for `SockShop`. */
 export interface SockShopProps {

@@ -3,8 +3,8 @@ import { Construct } from "constructs";
 import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
-import { validateWholeNumber } from "../private/whole-number";
 import { refuseUnknownProperties } from "../private/unknown-properties";
+import { shown, validateWholeNumber } from "../private/value-checks";
 
 /** Properties for `WeaveNetwork`. */
 export interface WeaveNetworkProps {
@@ -72,7 +72,7 @@ export class WeaveNetwork extends Construct {
     if (cidrsOverlap(parseNetwork(this.ipRange) as Cidr, parseNetwork(vpcCidr) as Cidr)) {
       throw new ValidationError(
         this,
-        `'ipRange' must not overlap the VPC's ${JSON.stringify(vpcCidr)}, got ${JSON.stringify(this.ipRange)}; ` +
+        `'ipRange' must not overlap the VPC's ${JSON.stringify(vpcCidr)}, got ${shown(this.ipRange)}; ` +
           'choose another private range for one of the two (in the demo shop: "weaveRange" in "context" of cdktf.json)',
       );
     }
@@ -101,10 +101,9 @@ export class WeaveNetwork extends Construct {
 function validateRange(scope: Construct, range: string): void {
   const cidr = Token.isUnresolved(range) ? undefined : parseNetwork(range);
   if (cidr === undefined || cidr.prefix > 24) {
-    const got = Token.isUnresolved(range) ? "a token" : JSON.stringify(range);
     throw new ValidationError(
       scope,
-      `'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got ${got}`,
+      `'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got ${shown(range)}`,
     );
   }
   if (cidrsOverlap(cidr, parseNetwork(ADDRESS_RANGE) as Cidr)) {

@@ -4,7 +4,6 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { nodeEnv } from "../../../lib/mesos/node/node-env";
 import { startLab } from "../../../simulation/lab";
 import type { Lab, LabMachine } from "../../../simulation/lab";
 import { bootVerdict } from "../../../simulation/lab/boot-verdict";
@@ -16,6 +15,7 @@ import { buildRegistry } from "../../../simulation/lab/programs/package/image-re
 import { within } from "../../../simulation/lab/within";
 import { settingTexts } from "../../machine/setting-texts";
 import { temporaryDirectory } from "../rehearsal/support";
+import { nodeEnv } from "../../../lib/mesos/node/node-user-data";
 
 const MASTER = "i-0000000000000001a";
 const AGENT = "i-0000000000000002b";

@@ -1,9 +1,9 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { nodeEnv } from "../../../lib/mesos/node/node-env";
 import { startRehearsal } from "../../../simulation/rehearsal";
 import { listenOnLoopback, SshClient } from "./ssh-client";
 import { temporaryDirectory } from "./support";
+import { nodeEnv } from "../../../lib/mesos/node/node-user-data";
 
 const ADDRESS = "192.0.2.11";
 const HOST = {

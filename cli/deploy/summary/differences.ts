@@ -3,7 +3,7 @@ import { WORD_PREFIX } from "../../../lib/contracts/definition-format";
 import { HIDDEN } from "../../../lib/contracts/spec-record";
 import { UNKNOWN } from "./specs";
 import { exposureText, opensToEveryone } from "./exposure";
-import { isPlainText } from "../../../lib/contracts/plain-text";
+import { isPlainText } from "./plain-text";
 import { HIDDEN_TEXTS, SECRET_VALUES, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */

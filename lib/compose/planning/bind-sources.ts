@@ -11,7 +11,7 @@ import {
   listSource,
   sizeOf,
 } from "../../mesos/workloads/task-properties/file-source";
-import { statsOf } from "../../private/file-stats";
+import { statsOf } from "../../private/file-kind";
 
 const WITHHELD = [
   SECRETS_FOLDER,

@@ -1,6 +1,5 @@
 /** The `secrets` and `configs` of a service, which become files. */
 import { posix } from "node:path";
-import { statsOf } from "../../private/file-stats";
 import type { TaskFileOptions } from "../../mesos/workloads/task-properties/task-file";
 import { LARGEST_FILE_KIB, readBytes } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
@@ -9,6 +8,7 @@ import type { ReadProject } from "../reading/project";
 import { find, own, plain } from "../reading/tree";
 import type { ServiceSecrets } from "./secrets";
 import type { ComposeService } from "./service";
+import { statsOf } from "../../private/file-kind";
 
 /** The content of a file in a task: a secret, a plain text, or a path on this computer. */
 export type PlannedContent =

@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { TaskImage } from "../../mesos/workloads/images/task-image";
-import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../contracts/text-file";
 import { find, membersOf, type Tree } from "../reading/tree";
 import { hasPassword, isSecretName } from "../../private/passwords";
 import type { ComposeService } from "./service";
 import type { Build } from "../reading/model";
 import type { ReadProject } from "../reading/project";
+import { statsOf } from "../../private/file-kind";
 
 /** The images of an application's services. Those with the same `build` share one. */
 export class ServiceImages {

@@ -3,7 +3,6 @@ import * as fs from "node:fs";
 import { basename, join, posix, relative } from "node:path";
 import type { MountTraits } from "../../contracts/task-spec";
 import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
-import { statsOf } from "../../private/file-stats";
 import {
   type Bind,
   hasFiles,
@@ -16,6 +15,7 @@ import {
 } from "./bind-mounts";
 import type { BuiltFiles } from "./built-files";
 import { ComposeMount } from "./compose-service-options";
+import { statsOf } from "../../private/file-kind";
 
 /** A larger source needs the user's consent. */
 export const LARGE_MIB = 100;

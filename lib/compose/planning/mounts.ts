@@ -4,7 +4,6 @@ import { posix, relative } from "node:path";
 import type { MountTraits } from "../../contracts/task-spec";
 import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
 import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../mesos/workloads/task-definitions/mount-info";
-import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
 import { type Level, pathFrom, type Topic } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
@@ -16,6 +15,7 @@ import { choiceLine } from "./kept-binds";
 import { mebibytes } from "./resources";
 import type { ComposeService } from "./service";
 import { own } from "../reading/tree";
+import { statsOf } from "../../private/file-kind";
 
 /** A mount that is carried out. */
 export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "unconfirmedMiB"> {

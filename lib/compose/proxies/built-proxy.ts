@@ -1,11 +1,11 @@
 import { basename, join, posix, resolve } from "node:path";
 import { readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { instructionsOf } from "../../mesos/workloads/images/dockerfile-syntax";
-import { statsOf } from "../../private/file-stats";
 import { Budget } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Build } from "../reading/model";
 import { buildOptions } from "../planning/images";
+import { statsOf } from "../../private/file-kind";
 
 /** An image that only adds files to another one. */
 export interface ImageWithFiles {

@@ -1,6 +1,5 @@
 import * as fs from "node:fs";
 import { join, posix } from "node:path";
-import { statsOf } from "../../private/file-stats";
 import type { ComposeService } from "../planning/service";
 import { Budget } from "../reading/budget";
 import { Fatal, Unreadable } from "../reading/findings";
@@ -9,6 +8,7 @@ import { find, own, type Tree } from "../reading/tree";
 import { imageWithFiles } from "./built-proxy";
 import { Refusal, type Setting, settingOf } from "./settings";
 import { isWithin } from "../planning/bind-mounts";
+import { statsOf } from "../../private/file-kind";
 
 /** A file that a proxy reads. */
 export interface MountedFile {

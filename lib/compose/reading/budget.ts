@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
-import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../contracts/text-file";
 import { Fatal, Unreadable } from "./findings";
 import type { Place } from "./tree";
+import { statsOf } from "../../private/file-kind";
 
 /** Largest Compose file or file of variables, in KiB. */
 export const LARGEST_FILE_KIB = 256;

@@ -1,6 +1,5 @@
 /** Reads Compose files into one tree: variables, long forms, `include`, `extends` and overrides. */
 import { dirname, join } from "node:path";
-import { statsOf } from "../../private/file-stats";
 import { MOST_SERVICES } from "./budget";
 import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
@@ -25,6 +24,7 @@ import { NAME_VARIABLE, withName } from "./project-name";
 import { SERVICE } from "./service-keys";
 import { interpolated, type Reading } from "./variables";
 import { readYaml } from "./yaml-file";
+import { statsOf } from "../../private/file-kind";
 
 /** The context in which the files of a project are read. */
 export interface FileReading extends Reading {

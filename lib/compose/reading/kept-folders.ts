@@ -2,9 +2,9 @@
  * A part of the stored format. In the name of a data folder, `${COMPOSE_PROJECT_NAME}` is the `name` of the same document, as it is written;
  * else the variable; else the name of the project's folder. Compose may give it another value.
  */
-import { statsOf } from "../../private/file-stats";
 import type { Findings } from "./findings";
 import { entriesOf, find, isList, mapMembers, type Path, type Tree, withMember } from "./tree";
+import { statsOf } from "../../private/file-kind";
 
 /**
  * Gives the volumes and mounts of a document their stored folders. A synth cannot know whether there is data in them.

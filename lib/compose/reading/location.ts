@@ -4,11 +4,11 @@
  * @see https://docs.docker.com/compose/how-tos/environment-variables/envvars/
  */
 import { delimiter, dirname, join, resolve } from "node:path";
-import { statsOf } from "../../private/file-stats";
 import { Budget } from "./budget";
 import { withEnvFiles } from "./files";
 import { Fatal, type Findings } from "./findings";
 import type { Lookup, Reading } from "./variables";
+import { statsOf } from "../../private/file-kind";
 
 /** The files, profiles and variables from which a project is read. */
 export interface ProjectSource {

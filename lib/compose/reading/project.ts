@@ -1,5 +1,4 @@
 import { basename } from "node:path";
-import { statsOf } from "../../private/file-stats";
 import { reportAlteredValues, withoutWrappedLines } from "./altered-values";
 import { MOST_SERVICES } from "./budget";
 import { readEnvFile, readRawEnvFile } from "./env-file";
@@ -11,6 +10,7 @@ import { type Need, needsOf, withRequired } from "./needs";
 import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
 import { entriesOf, find, mapServices, membersOf, plain, type Tree, withMember } from "./tree";
 import type { Lookup } from "./variables";
+import { statsOf } from "../../private/file-kind";
 
 export { filesIn, type ProjectSource } from "./location";
 

@@ -4,9 +4,11 @@
  * One variable lists all of them, and the state of each cluster picks its own by a checksum. So clusters and workspaces can share a file
  * of variables, and saving a secret changes no live cluster. The checksum has 32 bits of the hash of 256 random ones, and reveals nothing.
  */
-import { dependable, TerraformLocal, TerraformStack, TerraformVariable } from "cdktf";
+import { dependable, TerraformLocal } from "cdktf";
 import { CHECKSUMS, SECRET_ERROR, SECRETS } from "../../contracts/terraform-names";
 import type { TerraformData } from "../../private/terraform-data";
+import { addCheck, ignoreChanges } from "../../private/kept-value";
+import { stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
 
 /** The first fix for a missing secret, if the masters keep it. */
 export const FETCH_ADVICE =
@@ -24,22 +26,25 @@ export function changedSecret(
   clusterName: string,
   fetched?: (record: string) => string,
 ): string {
-  declareVariables(TerraformStack.of(record));
+  const secrets = "Secrets that cdktf-mesos change-passwords has created";
+  stackVariable(record, SECRETS, { ...OPTIONAL_TEXT, sensitive: true, description: secrets });
+  const description =
+    "Set by cdktf-mesos change-passwords: which secret a cluster gets if it is created again";
+  stackVariable(record, CHECKSUMS, { ...OPTIONAL_TEXT, description });
   const own = `regexall("(?:^| )${clusterName}:([0-9a-f]{8})", var.${CHECKSUMS})`;
   record.addOverride("triggers_replace", `\${try(reverse(${own})[0][0], null)}`);
-  record.lifecycle = {
-    ignoreChanges: [...(record.lifecycle?.ignoreChanges ?? []), "triggers_replace"],
-    postcondition: [
-      {
-        condition: `\${self.triggers_replace == null || ${secretOf("self", fetched)} != ""}`,
-        errorMessage:
-          `${SECRET_ERROR} ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
-          `Copy the lines ${SECRETS} ` +
-          `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
-          "the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.",
-      },
-    ],
-  };
+  ignoreChanges(record, "triggers_replace");
+  const errorMessage =
+    `${SECRET_ERROR} ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
+    `Copy the lines ${SECRETS} ` +
+    `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
+    "the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.";
+  addCheck(
+    record,
+    "postcondition",
+    `self.triggers_replace == null || ${secretOf("self", fetched)} != ""`,
+    errorMessage,
+  );
   return new TerraformLocal(record, "Secret", `\${${secretOf(dependable(record), fetched)}}`).asString;
 }
 
@@ -47,21 +52,4 @@ function secretOf(record: string, fetched?: (record: string) => string): string 
   const texts = fetched ? `join(" ", [var.${SECRETS}, ${fetched(record)}])` : `var.${SECRETS}`;
   const all = `distinct(regexall("[0-9a-f]{64}", ${texts}))`;
   return `join("", [for secret in ${all} : secret if substr(sha256(secret), 0, 8) == ${record}.triggers_replace])`;
-}
-
-/** All clusters of a stack share them. */
-function declareVariables(stack: TerraformStack): void {
-  if (stack.node.tryFindChild(SECRETS) !== undefined) return;
-  const text = { type: "string", default: "", nullable: false };
-  const secrets = new TerraformVariable(stack, SECRETS, {
-    ...text,
-    sensitive: true,
-    description: "Secrets that cdktf-mesos change-passwords has created",
-  });
-  secrets.overrideLogicalId(SECRETS);
-  secrets.addOverride("ephemeral", true);
-  new TerraformVariable(stack, CHECKSUMS, {
-    ...text,
-    description: "Set by cdktf-mesos change-passwords: which secret a cluster gets if it is created again",
-  }).overrideLogicalId(CHECKSUMS);
 }

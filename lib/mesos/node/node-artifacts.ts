@@ -8,6 +8,7 @@ import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-ru
 import type { ArtifactSource } from "../../machine/artifact-source";
 import { type ArtifactName, ARTIFACTS, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
 import type { MachineFile } from "../../machine/cloud-config";
+import { shown } from "../../private/value-checks";
 
 /** Sources from which machines install their components. Several sources of one component are tried in order. */
 export interface NodeArtifacts {
@@ -42,7 +43,6 @@ const UNNEEDED = { mesosDns: "Mesos-DNS", weave: "Weave's script", docker: "Dock
  * Checks the sources of all components, and returns the file that lists them for the machines.
  *
  * @param options `mirror` is a prefix for all URLs; with `awaitsUpload`, machines wait for the files of `artifactFolder`
- * @throws ValidationError naming the property, the value and the fix
  */
 export function artifactsFile(
   scope: Construct,
@@ -129,11 +129,10 @@ function refuseUnneeded(scope: Construct, given: NodeArtifacts): void {
 }
 
 function validateMirror(scope: Construct, mirror: string): void {
-  const got = Token.isUnresolved(mirror) ? "a token" : JSON.stringify(mirror);
   if (Token.isUnresolved(mirror) || !isAddress(mirror)) {
     throw new ValidationError(
       scope,
-      `'artifactMirror' must be a literal URL like "https://mirror.example.com/files", got ${got}`,
+      `'artifactMirror' must be a literal URL like "https://mirror.example.com/files", got ${shown(mirror)}`,
     );
   }
 }

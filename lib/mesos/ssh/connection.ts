@@ -8,7 +8,7 @@ import {
 } from "cdktf";
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../private/resolved-once";
-import { checkHostKeys, knownHosts } from "./host-keys";
+import { knownHosts } from "./host-keys";
 import type { MesosHost } from "./mesos-host";
 import { agentIdentity, needsAgent, privateKey } from "./private-key";
 import type { ResolvedSshAccess } from "./ssh-access";
@@ -60,7 +60,7 @@ export function uploadDirectory(
 }
 
 /**
- * SSH connection of a provisioner to a node. `checkHostKeys` must run before it.
+ * SSH connection of a provisioner to a node. The step `check-host-keys` must run before it.
  *
  * Terraform makes the script of a provisioner writable for all users. So the script is in the home directory of the SSH
  * user, not in /tmp, which is open to all users.
@@ -130,7 +130,13 @@ export function onNode(
       after,
     });
   return [
-    checkHostKeys(scope, access, [machine]),
+    // It records them if none are known.
+    localStep(scope, "check-host-keys", { access: stepAccess(access, [machine]) }),
     ...steps.map((step) => (step.type === "shared" ? shared(step) : { ...step, connection })),
   ];
+}
+
+/** A step that runs commands until one fails. */
+export function remote(...commands: string[]): RemoteExecProvisioner {
+  return { type: "remote-exec", inline: ["set -eu", ...commands] };
 }

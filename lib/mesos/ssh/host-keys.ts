@@ -1,9 +1,7 @@
-import { Fn, type LocalExecProvisioner, Token } from "cdktf";
-import type { Construct } from "constructs";
+import { Fn, Token } from "cdktf";
 import { HOST_KEYS_FOLDER } from "../../contracts/file-paths";
-import { hasOwnLogin, instanceIdOf, type MesosHost, nameOf } from "./mesos-host";
+import { hasOwnLogin, type MesosHost, nameOf, recordName } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
-import { localStep, stepAccess } from "./step";
 
 /** A public key without a known private key: its 32 bytes are the SHA-256 of "nobody". Hosts have no keys of this type. */
 const NOBODY =
@@ -12,14 +10,6 @@ const NOBODY =
 
 /** Pattern of a recorded key, without the text before it on its line. */
 const KEY = "[a-z][a-z0-9@.-]+ AAAA[0-9A-Za-z+/=]+";
-
-/**
- * Name of the file with the host keys of a machine: its instance id, so that a new machine at the same address has
- * another file. A machine without an id has its own name, or else its address.
- */
-function recordName(machine: MesosHost): string {
-  return instanceIdOf(machine).replace(/\//g, "_");
-}
 
 /** List of machines as states keep it, for `storedMachines`. */
 export function machineList(machines: readonly MesosHost[]): string {
@@ -40,18 +30,6 @@ function login({ user = "", port, privateKeyFile = "" }: MesosHost): string {
 
 function withoutBlanks(path: string): string {
   return Token.isUnresolved(path) ? Fn.replace(path, " ", "%20") : path.replace(/ /g, "%20");
-}
-
-/**
- * Provisioner that checks the host keys of machines, or records them if none are known. It must run before provisioners
- * that connect to the machines.
- */
-export function checkHostKeys(
-  scope: Construct,
-  ssh: ResolvedSshAccess,
-  machines: readonly MesosHost[],
-): LocalExecProvisioner {
-  return localStep(scope, "check-host-keys", { access: stepAccess(ssh, machines) });
 }
 
 /**

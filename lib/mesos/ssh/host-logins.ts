@@ -1,9 +1,9 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateKind } from "../../private/property-kinds";
 import { type MesosHost, nameOf } from "./mesos-host";
 import { type ResolvedSshAccess, validateKeyFile, validatePort, validateUser } from "./ssh-access";
+import { shown, validateLiteral } from "../../private/value-checks";
 
 /**
  * Checks the names and logins of existing hosts.
@@ -24,13 +24,13 @@ export function validateLogins(
       if (places.has(place)) {
         throw new ValidationError(
           scope,
-          `'${property}' must name each host once, got ${JSON.stringify(machine.host)} again`,
+          `'${property}' must name each host once, got ${shown(machine.host)} again`,
         );
       }
       if (names.has(name)) {
         throw new ValidationError(
           scope,
-          `'${property}.name' must be unique, got ${JSON.stringify(name)} again; a host without one has its address as name, ` +
+          `'${property}.name' must be unique, got ${shown(name)} again; a host without one has its address as name, ` +
             "so give the newer host a name of its own",
         );
       }
@@ -51,18 +51,10 @@ function validateLogin(
   list: string,
   { name, port, user, privateKeyFile }: MesosHost,
 ): void {
-  if (name !== undefined) validateName(scope, `${list}.name`, name);
+  const rule = "an IPv4 address or a name of at most 200 letters, digits, dots and hyphens, known at synth";
+  validateKind(scope, `${list}.name`, name, { kind: "text" });
+  validateLiteral(scope, `${list}.name`, name, /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,198}[A-Za-z0-9])?$/, rule);
   if (port !== undefined) validatePort(scope, `${list}.port`, port);
-  if (user !== undefined) validateUser(scope, `${list}.user`, user);
+  validateUser(scope, `${list}.user`, user);
   if (privateKeyFile !== undefined) validateKeyFile(scope, `${list}.privateKeyFile`, privateKeyFile);
-}
-
-function validateName(scope: Construct, property: string, name: string): void {
-  validateKind(scope, property, name, { kind: "text" });
-  if (/^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,198}[A-Za-z0-9])?$/.test(name)) return;
-  const got = Token.isUnresolved(name) ? "a token" : JSON.stringify(name);
-  throw new ValidationError(
-    scope,
-    `'${property}' must be an IPv4 address or a name of at most 200 letters, digits, dots and hyphens, known at synth, got ${got}`,
-  );
 }

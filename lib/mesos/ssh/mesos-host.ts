@@ -60,3 +60,11 @@ export function machineOutput(machine: MesosHost): MachineOutput {
   const { host, name, port, user, privateKeyFile } = machine;
   return { host, instance_id: instanceIdOf(machine), name, port, user, key_file: privateKeyFile };
 }
+
+/**
+ * Name of the file with the host keys of a machine: its instance id, so that a new machine at the same address has
+ * another file. A machine without an id has its own name, or else its address.
+ */
+export function recordName(machine: MesosHost): string {
+  return instanceIdOf(machine).replace(/\//g, "_");
+}

@@ -1,9 +1,9 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
-import { validateWholeNumber } from "../../private/whole-number";
 import { SSH_PORT } from "../../contracts/ports";
 import type { MesosHost } from "./mesos-host";
+import { shown, validateForm, validateWholeNumber } from "../../private/value-checks";
 
 /** SSH access from the machine that runs Terraform to the nodes. */
 export interface SshAccess {
@@ -85,8 +85,8 @@ export function resolveSshAccess(scope: Construct, access: SshAccess, imageUser:
   validateUser(scope, "ssh.user", user);
   validatePort(scope, "ssh.port", port);
   validatePort(scope, "ssh.bastionPort", bastionPort);
-  if (bastionHost !== undefined) validateHost(scope, "ssh.bastionHost", bastionHost);
-  if (bastionUser !== undefined) validateUser(scope, "ssh.bastionUser", bastionUser);
+  validateHost(scope, "ssh.bastionHost", bastionHost);
+  validateUser(scope, "ssh.bastionUser", bastionUser);
   if (bastionPrivateKeyFile !== undefined) {
     validateKeyFile(scope, "ssh.bastionPrivateKeyFile", bastionPrivateKeyFile);
   }
@@ -110,14 +110,8 @@ export function validateKeyFile(scope: Construct, property: string, file: string
   throw new ValidationError(
     scope,
     `'${property}' must be an absolute path or begin with "~/", without quotes, backslashes, $, %, ` +
-      `control characters and decomposed letters, got ${JSON.stringify(file)}`,
+      `control characters and decomposed letters, got ${shown(file)}`,
   );
-}
-
-/** @throws ValidationError when a text is not the name of a user */
-export function validateUser(scope: Construct, property: string, user: string): void {
-  if (Token.isUnresolved(user) || /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(user)) return;
-  throw new ValidationError(scope, `'${property}' must be the name of a user, got ${JSON.stringify(user)}`);
 }
 
 /** @throws ValidationError when a number is not a port */
@@ -125,16 +119,13 @@ export function validatePort(scope: Construct, property: string, port: number): 
   if (!Token.isUnresolved(port)) validateWholeNumber(scope, property, port, [1, 65535]);
 }
 
-/**
- * Refuses a text that is neither an address nor a host name.
- *
- * @throws ValidationError naming the property and the value
- */
-export function validateHost(scope: Construct, property: string, host: string): void {
-  if (!Token.isUnresolved(host) && !/^[A-Za-z0-9](?:[A-Za-z0-9.:-]*[A-Za-z0-9])?$/.test(host)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be an address or a host name, got ${JSON.stringify(host)}`,
-    );
-  }
+/** Refuses a text that is neither an address nor a host name. */
+export function validateHost(scope: Construct, property: string, host: string | undefined): void {
+  const form = /^[A-Za-z0-9](?:[A-Za-z0-9.:-]*[A-Za-z0-9])?$/;
+  validateForm(scope, property, host, form, "an address or a host name");
+}
+
+/** Refuses a text that is not the name of a user. */
+export function validateUser(scope: Construct, property: string, user: string | undefined): void {
+  validateForm(scope, property, user, /^[A-Za-z_][A-Za-z0-9_.-]*$/, "the name of a user");
 }

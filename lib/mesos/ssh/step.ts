@@ -4,7 +4,7 @@ import type { DeclaredAccess, MachineAccess } from "../../contracts/step-access"
 import { type JsonTemplate, stepEnvironment } from "../../contracts/step-format";
 import type { StepInputs, StepName } from "../../contracts/step-inputs";
 import { stepProgram } from "./step-files";
-import { instanceIdOf, type MesosHost } from "./mesos-host";
+import { type MesosHost, recordName } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
 /** Terraform is the parent of the shell. The user's options for Node are meant for other programs, and certificates double its start time. */
@@ -47,7 +47,7 @@ export function stepAccess(ssh: ResolvedSshAccess, machines: readonly MesosHost[
 /** One machine of that input. */
 export function machineAccess(machine: MesosHost): MachineAccess {
   const { host, name, user, port, privateKeyFile: keyFile } = machine;
-  const record = instanceIdOf(machine).replace(/\//g, "_");
+  const record = recordName(machine);
   return { host, record, name, user, port: port === undefined ? undefined : numberText(port), keyFile };
 }
 

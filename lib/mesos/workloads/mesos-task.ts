@@ -11,13 +11,11 @@ import { ApplicationUpdate } from "./deployment/application-update";
 import { generationTrigger, installOnLaunchers, KEEP_GENERATION } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import { withMounts } from "./task-definitions/mount-info";
-import { withSecretHashes } from "./task-definitions/secret-hashes";
 import { markedSpec, specTriggers } from "./task-definitions/spec-record";
 import { TASK_DOMAIN } from "../../contracts/task-domain";
 import { routeSecrets } from "./task-definitions/routing";
 import { serviceSpec } from "./task-definitions/task-spec";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
-import { withHarmlessCheck } from "./task-definitions/implied-check";
 import { linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { forwardings, listenedPorts } from "./task-properties/published-port";
@@ -25,8 +23,11 @@ import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { withImageVolumes } from "./image-volumes/task-store";
 import { mountedUploads } from "./volumes/uploads/upload-users";
-import { connectTask, declareService } from "./deployment/task-registration";
+import { connectTask, declareTask } from "./deployment/task-registration";
 import { Launcher } from "./deployment/launcher";
+import { HealthCheck } from "./task-properties/health-check";
+import { UpdateStrategy } from "./task-properties/update-strategy";
+import { withSecretHashes } from "./deployment/terraform-secrets";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
@@ -72,7 +73,7 @@ export class MesosTask extends Construct {
         ...volumeTriggers(spec),
       },
       lifecycle: KEEP_GENERATION,
-      dependsOn: declareService(this, spec),
+      dependsOn: declareTask(this, spec),
       provisioners: installation(this, props, spec, this.#spec),
     });
     withMetadata(resource, () => ({
@@ -157,4 +158,17 @@ function installation(
 function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {
   const id = first?.volume._place.instanceId;
   return id === undefined ? {} : { volume_host: id };
+}
+
+/**
+ * Lets the check that follows from `routes` or `publishedPorts` decide only where requests go.
+ *
+ * @param isOfCompose whether it comes from a Compose file, which may publish a port on which nothing ever listens
+ */
+function withHarmlessCheck(task: CompleteTask, given: MesosTaskProps, isOfCompose: boolean): CompleteTask {
+  const port = given.healthCheck === undefined ? task.healthCheck?._tcpPort() : undefined;
+  if (port === undefined) return task;
+  const isAlone = task.replicas === 1 && task.updateStrategy === UpdateStrategy.STOP_FIRST;
+  if (isOfCompose && isAlone && task.routes.length === 0) return { ...task, healthCheck: undefined };
+  return { ...task, healthCheck: HealthCheck._implied(port) };
 }

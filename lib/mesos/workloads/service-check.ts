@@ -1,10 +1,10 @@
-import { Token } from "cdktf";
 import { Construct } from "constructs";
-import { ValidationError } from "../../errors";
-import { CheckBlock } from "../../private/check-block";
+
 import { refuseUnknownProperties } from "../../private/unknown-properties";
 import type { IMesosCluster } from "./i-mesos-cluster";
 import { Launcher } from "./deployment/launcher";
+import { RawBlock } from "../../private/raw-block";
+import { validateForm } from "../../private/value-checks";
 
 /** Properties for `ServiceCheck`. */
 export interface ServiceCheckProps {
@@ -36,19 +36,15 @@ export class ServiceCheck extends Construct {
     super(scope, id);
     refuseUnknownProperties(this, "ServiceCheckProps", props);
     const { address = "http://127.0.0.1:5052/", cluster } = props;
-    if (!Token.isUnresolved(address) && !/^https?:\/\/[^\s"\\$%]+$/.test(address)) {
-      throw new ValidationError(
-        this,
-        `'address' must be a URL that begins with http:// or https://, got ${JSON.stringify(address)}`,
-      );
-    }
-    new CheckBlock(this, "Block", (name) =>
-      checkOf(
-        name,
-        Launcher.of(cluster).specs.map(({ taskName }) => taskName),
-        address,
-      ),
+    validateForm(
+      this,
+      "address",
+      address,
+      /^https?:\/\/[^\s"\\$%]+$/,
+      "a URL that begins with http:// or https://",
     );
+    const services = () => Launcher.of(cluster).tasks.specs.map(({ taskName }) => taskName);
+    new RawBlock(this, "Block", (name) => ({ check: { [name]: checkOf(name, services(), address) } }));
   }
 }
 

@@ -4,9 +4,7 @@ import type { Route53RecordConfig as AwsRecordConfig } from "@cdktf/provider-aws
 import { SecurityGroup as AwsSecurityGroup } from "@cdktf/provider-aws/lib/security-group";
 import { VpcSecurityGroupEgressRule as AwsEgressRule } from "@cdktf/provider-aws/lib/vpc-security-group-egress-rule";
 import { VpcSecurityGroupIngressRule as AwsIngressRule } from "@cdktf/provider-aws/lib/vpc-security-group-ingress-rule";
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
 import { ownDependencies } from "../../../private/own-dependencies";
 import { tags } from "../../../private/tags";
 import { ingressFromCidrs } from "../firewall/firewall";
@@ -146,16 +144,4 @@ export function aliasOf(
     alias: { name: dnsName, zoneId, evaluateTargetHealth: true },
     lifecycle: { postcondition: [inZone] },
   };
-}
-
-/** @throws ValidationError when a text that is known at synth does not have a form */
-export function validateText(
-  scope: Construct,
-  property: string,
-  value: string | undefined,
-  form: RegExp,
-  rule: string,
-): void {
-  if (value === undefined || Token.isUnresolved(value) || form.test(value)) return;
-  throw new ValidationError(scope, `'${property}' must be ${rule}, got ${JSON.stringify(value)}`);
 }

@@ -10,14 +10,14 @@ import { ValidationError } from "../../../errors";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
-import { validateIdentifier } from "../../../private/identifier";
 import { validateKind } from "../../../private/property-kinds";
 import { tags } from "../../../private/tags";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
-import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
+import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
 import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
+import { shown, validateForm, validateIdentifier } from "../../../private/value-checks";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {
@@ -121,7 +121,9 @@ export class LoadBalancer extends Construct {
       cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
     }
     const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
-    this.allowFromNetworks(parts);
+    const tls = props.certificateArn !== undefined;
+    parts.allowFromCidrs("Http", 80, props.cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
+    if (tls) parts.allowFromCidrs("Https", 443, props.cidrs, "HTTPS");
     parts.allowToAgents("", port);
     const balancer = parts.createBalancer({
       loadBalancerType: "application",
@@ -134,16 +136,8 @@ export class LoadBalancer extends Construct {
     this.listen(balancer, targets);
     this.nameIt(balancer);
     this.dnsName = balancer.dnsName;
-    const scheme = props.certificateArn === undefined ? "http" : "https";
-    this.url = `${scheme}://${props.domainName ?? this.dnsName}`;
+    this.url = `${tls ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
     cluster._launcher.output.addUrl(this, this.url, !internetFacing);
-  }
-
-  private allowFromNetworks(parts: BalancerParts): void {
-    const { cidrs, certificateArn } = this.props;
-    const tls = certificateArn !== undefined;
-    parts.allowFromCidrs("Http", 80, cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
-    if (tls) parts.allowFromCidrs("Https", 443, cidrs, "HTTPS");
   }
 
   private createTargets(): string {
@@ -231,11 +225,7 @@ function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
 
 const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
 
-/**
- * Refuses values that AWS would refuse only once the cluster is up.
- *
- * @throws ValidationError naming the property and the value
- */
+/** Refuses values that AWS would refuse only once the cluster is up. */
 function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void {
   const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
   validateSubnets(scope, props);
@@ -247,29 +237,24 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
     );
   }
   validateCidrs(scope, "cidrs", props.cidrs);
-  validateText(
+  validateForm(
     scope,
     "healthCheckPath",
     healthCheckPath,
     /^\/[\w./?=&~+-]{0,1023}$/,
     'a path like "/health"',
   );
-  validateText(scope, "domainName", domainName, DOMAIN_NAME, 'a name like "shop.example.com"');
-  validateText(
-    scope,
-    "certificateArn",
-    certificateArn,
-    CERTIFICATE_ARN,
-    "the ARN of an ACM certificate, like arn:aws:acm:eu-west-1:…",
-  );
-  if (hostedZoneId !== undefined) validateIdentifier(scope, "hostedZoneId", hostedZoneId);
-  if (accessLogBucket !== undefined) validateIdentifier(scope, "accessLogBucket", accessLogBucket);
+  validateForm(scope, "domainName", domainName, DOMAIN_NAME, 'a name like "shop.example.com"');
+  const rule = "the ARN of an ACM certificate, like arn:aws:acm:eu-west-1:…";
+  validateForm(scope, "certificateArn", certificateArn, CERTIFICATE_ARN, rule);
+  validateIdentifier(scope, "hostedZoneId", hostedZoneId);
+  validateIdentifier(scope, "accessLogBucket", accessLogBucket);
   if (domainName !== undefined) return;
   for (const [property, value] of Object.entries({ hostedZoneId, certificateArn })) {
     if (value === undefined) continue;
     throw new ValidationError(
       scope,
-      `'${property}' must come with 'domainName', got ${JSON.stringify(value)} alone; give the name it is for`,
+      `'${property}' must come with 'domainName', got ${shown(value)} alone; give the name it is for`,
     );
   }
 }

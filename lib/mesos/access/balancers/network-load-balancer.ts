@@ -9,13 +9,13 @@ import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
-import { validateIdentifier } from "../../../private/identifier";
 import { validateKinds } from "../../../private/property-kinds";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
-import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
+import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { ClusterPort } from "../routes/published-ports";
+import { shown, validateForm, validateIdentifier } from "../../../private/value-checks";
 
 /** Properties for `NetworkLoadBalancer`. */
 export interface NetworkLoadBalancerProps {
@@ -243,13 +243,13 @@ function validateCluster(scope: Construct, { _routers: routers, network }: Mesos
 function validateNames(scope: Construct, { domainNames, hostedZoneId }: NetworkLoadBalancerProps): void {
   const form = new RegExp(DOMAIN_NAME.source.replace("^", "^(?:\\*\\.)?"));
   for (const name of Token.isUnresolved(domainNames) ? [] : (domainNames ?? [])) {
-    validateText(scope, "domainNames", name, form, 'names like "notes.example.com" or "*.example.com"');
+    validateForm(scope, "domainNames", name, form, 'names like "notes.example.com" or "*.example.com"');
   }
-  if (hostedZoneId !== undefined) validateIdentifier(scope, "hostedZoneId", hostedZoneId);
+  validateIdentifier(scope, "hostedZoneId", hostedZoneId);
   if (domainNames === undefined && hostedZoneId !== undefined) {
     throw new ValidationError(
       scope,
-      `'hostedZoneId' must come with 'domainNames', got ${JSON.stringify(hostedZoneId)} alone; give the names it is for`,
+      `'hostedZoneId' must come with 'domainNames', got ${shown(hostedZoneId)} alone; give the names it is for`,
     );
   }
   if (domainNames !== undefined && hostedZoneId === undefined) {

@@ -9,9 +9,9 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { tags } from "../../../private/tags";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { PORT_RULES, type PortRule, type Role, usedFor } from "../../../contracts/ports";
 import { countForEach, warnOfManyRules } from "./inbound-rules";
+import { validateLiteral, validateWholeNumber } from "../../../private/value-checks";
 
 /** Properties for `Firewall`. */
 export interface FirewallProps {
@@ -51,17 +51,10 @@ export class Firewall extends Construct {
       agents: this.createGroup("agents", props.vpcId),
     };
     for (const rule of PORT_RULES) for (const from of rule.from) this.allow(rule, from);
+    const { sshPort, adminCidrs, bastionSecurityGroupId: bastion } = props;
     for (const role of ["masters", "agents"] as const) {
-      this.allowFromCidrs(
-        role,
-        "Ssh",
-        props.sshPort,
-        props.adminCidrs,
-        "SSH from the networks of administrators",
-      );
-      if (props.bastionSecurityGroupId !== undefined) {
-        this.allowFromGroup(role, "Ssh", props.sshPort, props.bastionSecurityGroupId, "SSH from the bastion");
-      }
+      this.allowFromCidrs(role, "Ssh", sshPort, adminCidrs, "SSH from the networks of administrators");
+      if (bastion !== undefined) this.allowFromGroup(role, "Ssh", sshPort, bastion, "SSH from the bastion");
       this.allowToInternet(role);
       warnOfManyRules(this, this.groupIds[role], role);
     }
@@ -77,14 +70,8 @@ export class Firewall extends Construct {
     ipProtocol = "tcp",
   ): AwsIngressRule | undefined {
     if (cidrs.length === 0) return undefined;
-    const rule = ingressFromCidrs(this.roles[role], `${id}FromCidrs`, cidrs, {
-      securityGroupId: this.groupIds[role],
-      ipProtocol,
-      fromPort: port,
-      toPort: port,
-      description: why,
-      tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
-    });
+    const config = { ...this.onPort(role, id, port, why), ipProtocol };
+    const rule = ingressFromCidrs(this.roles[role], `${id}FromCidrs`, cidrs, config);
     this.rules.push(rule);
     return rule;
   }
@@ -97,32 +84,28 @@ export class Firewall extends Construct {
     groupId: string,
     why: string,
   ): ITerraformDependable {
-    const rule = new AwsIngressRule(this.roles[role], `${id}FromGroup`, {
-      securityGroupId: this.groupIds[role],
-      referencedSecurityGroupId: groupId,
-      ipProtocol: "tcp",
-      fromPort: port,
-      toPort: port,
-      description: why,
-      tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
-    });
+    const config = { ...this.onPort(role, id, port, why), referencedSecurityGroupId: groupId };
+    const rule = new AwsIngressRule(this.roles[role], `${id}FromGroup`, config);
     this.rules.push(rule);
     return rule;
   }
 
   /** Lets a role's machines connect to a TCP port of the members of a security group. */
   public allowToGroup(role: Role, id: string, port: number, groupId: string, why: string): void {
-    this.rules.push(
-      new AwsEgressRule(this.roles[role], `${id}ToGroup`, {
-        securityGroupId: this.groupIds[role],
-        referencedSecurityGroupId: groupId,
-        ipProtocol: "tcp",
-        fromPort: port,
-        toPort: port,
-        description: why,
-        tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
-      }),
-    );
+    const config = { ...this.onPort(role, id, port, why), referencedSecurityGroupId: groupId };
+    this.rules.push(new AwsEgressRule(this.roles[role], `${id}ToGroup`, config));
+  }
+
+  /** The arguments that all rules for one TCP port of a role have. */
+  private onPort(role: Role, id: string, port: number, why: string) {
+    return {
+      securityGroupId: this.groupIds[role],
+      ipProtocol: "tcp",
+      fromPort: port,
+      toPort: port,
+      description: why,
+      tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
+    };
   }
 
   private createGroup(role: Role, vpcId: string): string {
@@ -161,17 +144,8 @@ export class Firewall extends Construct {
 
   private allowToInternet(role: Role): void {
     for (const { id, port, why } of INTERNET_PORTS) {
-      this.rules.push(
-        new AwsEgressRule(this.roles[role], `${id}ToInternet`, {
-          securityGroupId: this.groupIds[role],
-          cidrIpv4: "0.0.0.0/0",
-          ipProtocol: "tcp",
-          fromPort: port,
-          toPort: port,
-          description: why,
-          tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
-        }),
-      );
+      const config = { ...this.onPort(role, id, port, why), cidrIpv4: "0.0.0.0/0" };
+      this.rules.push(new AwsEgressRule(this.roles[role], `${id}ToInternet`, config));
     }
   }
 }
@@ -219,28 +193,21 @@ export function validateOpenPort(scope: Construct, port: number, sshPort: number
 /**
  * Refuses a text that AWS does not accept as the description of a rule.
  *
- * @throws ValidationError naming the property and the value
  * @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_IpRange.html
  */
 export function validateDescription(scope: Construct, property: string, text: string): void {
-  if (!/^[A-Za-z0-9 ._:/()#,@[\]+=&;{}!$*-]{1,255}$/.test(text) || text.includes("${")) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be at most 255 letters, digits, spaces and ._-:/()#,@[]+=&;{}!$*, got ${JSON.stringify(text)}`,
-    );
-  }
+  const form = /^(?!.*\$\{)[A-Za-z0-9 ._:/()#,@[\]+=&;{}!$*-]{1,255}$/;
+  validateLiteral(
+    scope,
+    property,
+    text,
+    form,
+    "at most 255 letters, digits, spaces and ._-:/()#,@[]+=&;{}!$*",
+  );
 }
 
-/**
- * Refuses an id that cannot be part of a rule's construct id and tags.
- *
- * @throws ValidationError naming the property and the value
- */
-export function validateRuleId(scope: Construct, property: string, id: string): void {
-  if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(id)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be at most 64 letters, digits, dots, hyphens and underscores, got ${JSON.stringify(id)}`,
-    );
-  }
+/** Refuses an id that cannot be part of a rule's construct id and tags. */
+export function validateRuleId(scope: Construct, id: string): void {
+  const rule = "at most 64 letters, digits, dots, hyphens and underscores";
+  validateLiteral(scope, "id", id, /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, rule);
 }

@@ -1,6 +1,7 @@
 import { VpcSecurityGroupIngressRule as AwsIngressRule } from "@cdktf/provider-aws/lib/vpc-security-group-ingress-rule";
-import { Annotations, Aspects, TerraformStack, Token } from "cdktf";
+import { TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { warnAtSynth } from "../../../private/synth-output";
 
 /** @see https://docs.aws.amazon.com/vpc/latest/userguide/amazon-vpc-limits.html#vpc-limits-security-groups */
 const QUOTA = 60;
@@ -15,25 +16,17 @@ export function countForEach(rule: AwsIngressRule, cidrs: () => readonly string[
 
 /** Warns at synth if a security group gets more inbound rules than AWS allows by default. */
 export function warnOfManyRules(scope: Construct, groupId: string, title: string): void {
-  Aspects.of(scope).add({
-    visit: (node) => {
-      if (node !== scope) return;
-      const count = TerraformStack.of(scope)
-        .node.findAll()
-        .filter(
-          (one): one is AwsIngressRule =>
-            one instanceof AwsIngressRule && one.securityGroupIdInput === groupId,
-        )
-        .map((rule) => networks.get(rule)?.())
-        .reduce(
-          (sum, cidrs) => sum + (cidrs === undefined || Token.isUnresolved(cidrs) ? 1 : new Set(cidrs).size),
-          0,
-        );
-      if (count <= QUOTA) return;
-      Annotations.of(scope).addWarning(
-        `the security group of the ${title} gets ${count} inbound rules, one for each port and network, but AWS allows ${QUOTA} by ` +
-          'default; name fewer networks, or raise the quota "Inbound or outbound rules per security group" before you deploy',
-      );
-    },
+  warnAtSynth(scope, () => {
+    const count = TerraformStack.of(scope)
+      .node.findAll()
+      .filter((one) => one instanceof AwsIngressRule)
+      .filter((rule) => rule.securityGroupIdInput === groupId)
+      .map((rule) => networks.get(rule)?.())
+      .reduce((sum, cidrs) => sum + (!cidrs || Token.isUnresolved(cidrs) ? 1 : new Set(cidrs).size), 0);
+    if (count <= QUOTA) return [];
+    return [
+      `the security group of the ${title} gets ${count} inbound rules, one for each port and network, but AWS allows ${QUOTA} by ` +
+        'default; name fewer networks, or raise the quota "Inbound or outbound rules per security group" before you deploy',
+    ];
   });
 }

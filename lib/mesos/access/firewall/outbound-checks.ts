@@ -4,10 +4,10 @@ import { ValidationError } from "../../../errors";
 import { type Cidr, cidrContains, parseNetwork } from "../../../contracts/ipv4";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { PORT_RULES } from "../../../contracts/ports";
 import { INTERNET_PORTS, validateDescription } from "./firewall";
 import { OutboundProtocol, type OutboundRule } from "./outbound-rule";
+import { shown, validateForm, validateKnownList, validateWholeNumber } from "../../../private/value-checks";
 
 const KINDS = {
   port: "number",
@@ -32,15 +32,9 @@ const RULES_QUOTA = 60;
  * Checks the property `outbound` of a cluster, and warns of rules that AWS may not honour.
  *
  * @param taskRange range of the tasks' own addresses
- * @throws ValidationError naming the entry, the value and the fix
  */
 export function validateOutbound(scope: Construct, rules: readonly OutboundRule[], taskRange: string): void {
-  if (Token.isUnresolved(rules)) {
-    throw new ValidationError(
-      scope,
-      "'outbound' must be a list known at synth, got a token; give the list itself, its values may be tokens",
-    );
-  }
+  validateKnownList(scope, "outbound", rules);
   validateKind(scope, "outbound", rules, { kind: "objects" });
   for (const [index, rule] of rules.entries()) {
     const name = `outbound[${index}]`;
@@ -79,7 +73,7 @@ function validateTraffic(scope: Construct, name: string, { port, lastPort, proto
   if (protocol !== undefined && !Object.values(OutboundProtocol).includes(protocol)) {
     throw new ValidationError(
       scope,
-      `'${name}.protocol' must be OutboundProtocol.TCP or OutboundProtocol.UDP, got ${JSON.stringify(protocol)}`,
+      `'${name}.protocol' must be OutboundProtocol.TCP or OutboundProtocol.UDP, got ${shown(protocol)}`,
     );
   }
 }
@@ -96,12 +90,8 @@ function validateDestination(
       `'${name}' must have 'cidrs' or 'securityGroupId', got neither; for any address, use cidrs: ["${EVERYWHERE}"]`,
     );
   }
-  if (group !== undefined && !Token.isUnresolved(group) && !/^sg-[0-9a-f]+$/.test(group)) {
-    throw new ValidationError(
-      scope,
-      `'${name}.securityGroupId' must be an id like "sg-0123456789abcdef0", got ${JSON.stringify(group)}; copy it from AWS`,
-    );
-  }
+  const rule = 'an id like "sg-0123456789abcdef0"';
+  validateForm(scope, `${name}.securityGroupId`, group, /^sg-[0-9a-f]+$/, rule, "copy it from AWS");
   validateCidrs(scope, `${name}.cidrs`, cidrs);
   if (Token.isUnresolved(cidrs)) return;
   for (const text of cidrs) {
@@ -109,7 +99,7 @@ function validateDestination(
     if (cidr === undefined || !cidrContains(parseNetwork(taskRange) as Cidr, cidr)) continue;
     throw new ValidationError(
       scope,
-      `'${name}.cidrs' must be outside the tasks' own network ${taskRange}, got ${JSON.stringify(text)}; ` +
+      `'${name}.cidrs' must be outside the tasks' own network ${taskRange}, got ${shown(text)}; ` +
         "tasks reach each other without a rule, and for other hosts in that range a new cluster needs a 'weave' with another 'ipRange'",
     );
   }

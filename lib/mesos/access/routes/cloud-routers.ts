@@ -1,10 +1,12 @@
-import { Annotations, Aspects, dependable, Fn, Lazy } from "cdktf";
+import { dependable, Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { Firewall } from "../firewall/firewall";
 import { countForEach } from "../firewall/inbound-rules";
-import { ROUTER_PORTS } from "../../../contracts/ports";
+import { DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { Routers } from "./routers";
+import { isWebPort } from "../../workloads/task-properties/published-port";
+import { warnAtSynth } from "../../../private/synth-output";
 
 /**
  * Opens the ports of the routers on AWS: to their networks unless a load balancer is added, and port 80 to the masters, which ask each
@@ -22,14 +24,9 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
     );
   }
   const [{ port: http }] = ROUTER_PORTS;
-  const fromMasters = firewall.allowFromGroup(
-    "agents",
-    "RoutesMasters",
-    http,
-    firewall.groupIds.masters,
-    "masters ask the routers",
-  );
-  firewall.allowToGroup("masters", "RoutesAgents", http, firewall.groupIds.agents, "masters ask the routers");
+  const [{ masters, agents }, why] = [firewall.groupIds, "masters ask the routers"];
+  const fromMasters = firewall.allowFromGroup("agents", "RoutesMasters", http, masters, why);
+  firewall.allowToGroup("masters", "RoutesAgents", http, agents, why);
   // Routers and tasks depend on the removal, so the rule is there from the first route to the last.
   routers.removal.dependsOn?.push(dependable(fromMasters));
   if (cidrs.length === 0) return;
@@ -45,14 +42,48 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
     rule?.addOverride("depends_on", Lazy.anyValue({ produce: limits }));
     if (rule !== undefined) countForEach(rule, networks);
   }
-  Aspects.of(cluster).add({
-    visit: (node) => {
-      // Masters keep their addresses.
-      if (node !== cluster || routers.balancer !== undefined || routers.isOnMasters) return;
-      Annotations.of(cluster).addWarning(
-        "'router' has no load balancer, so your host names must point to the agents, whose addresses change when they are " +
-          "replaced or stopped; for a name that stays, add a NetworkLoadBalancer",
-      );
+  warnAtSynth(cluster, () => {
+    // Masters keep their addresses.
+    if (routers.balancer !== undefined || routers.isOnMasters) return [];
+    return [
+      "'router' has no load balancer, so your host names must point to the agents, whose addresses change when they are " +
+        "replaced or stopped; for a name that stays, add a NetworkLoadBalancer",
+    ];
+  });
+}
+
+/**
+ * Opens the published ports of the agents on AWS to their networks, unless a network load balancer is added.
+ *
+ * Port 53 needs that balancer, which sends it to another port. On the agents it would be open to their name server wherever no router forwards it:
+ * during a boot, and in groups that AWS scales.
+ */
+export function openPublishedPorts(cluster: Construct, routers: Routers, firewall: Firewall): void {
+  routers.published.each(({ id, port, protocol, cidrs, why }) => {
+    if (port === DNS_PORT) return;
+    // AWS refuses a second rule for the same port and network, so that of the routers takes these networks.
+    if (protocol === "tcp" && isWebPort({ port }) && routers.options?.cidrs.length) return;
+    const networks = () => (routers.hasNetworkBalancer ? [] : cidrs);
+    const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why, protocol);
+    rule?.addOverride("for_each", Lazy.anyValue({ produce: () => Fn.toset(networks()) }));
+    if (rule !== undefined) countForEach(rule, networks);
+  });
+  warnAtSynth(cluster, () => {
+    // Masters keep their addresses.
+    if (routers.published.all.length === 0 || routers.hasNetworkBalancer || routers.isOnMasters) return [];
+    return [
+      "without a NetworkLoadBalancer, clients reach 'publishedPorts' only at the addresses of the agents, which change when they " +
+        "are replaced or stopped",
+    ];
+  });
+  cluster.node.addValidation({
+    validate: () => {
+      const dns = routers.published.all.find(({ port }) => port === DNS_PORT);
+      if (dns === undefined || routers.hasNetworkBalancer) return [];
+      return [
+        `${dns.path}: 'publishedPorts.port' must not be 53 on AWS without a NetworkLoadBalancer, because the agents have a name server ` +
+          "there; add one, or publish another port",
+      ];
     },
   });
 }

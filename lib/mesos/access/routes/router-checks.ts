@@ -1,13 +1,12 @@
 import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { parseNetwork } from "../../../contracts/ipv4";
+import { type Cidr, cidrsOverlap, parseNetwork } from "../../../contracts/ipv4";
 import { validateCidrs, validateNetworks } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import type { RouterOptions } from "../../node/router-options";
-import { validateVariableNames } from "../../workloads/task-properties/text-checks";
-import { cloudflareWarnings } from "./cloudflare-warnings";
+import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
 import { dnsProviderProblem } from "./dns-providers";
 
 const VERSION = { form: /^[\w.-]{1,64}$/, rule: "at most 64 letters, digits and ._-" };
@@ -57,9 +56,45 @@ function validateDnsEnvironment(scope: Construct, { dnsEnvironment, dnsProvider 
   if (dnsProvider === undefined) {
     throw new ValidationError(scope, `'${property}' must come with 'dnsProvider', got it alone`);
   }
-  validateVariableNames(scope, property, dnsEnvironment);
+  // A shell reads them.
+  const wrong = Object.keys(dnsEnvironment).find((name) => !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name));
+  if (wrong !== undefined)
+    throw new ValidationError(
+      scope,
+      `'${property}' must have names of letters, digits and underscores, got ${JSON.stringify(wrong)}`,
+    );
   for (const [name, value] of Object.entries(dnsEnvironment)) {
     if (/(?:TOKEN|SECRET|KEY|PASSWORD)$/.test(name)) validateSecret(scope, `${property}.${name}`, value);
     validateKind(scope, `${property}.${name}`, value, { kind: "text", isRequired: true });
   }
+}
+
+/** Names of the variables from which lego takes Cloudflare's token or key. */
+const CREDENTIAL = /^(?:CF|CLOUDFLARE)_(?:DNS_API_TOKEN|API_KEY)(?:_FILE)?$/;
+
+/** Mistakes in a router's properties for Cloudflare that would otherwise show only after the deploy. */
+function cloudflareWarnings(router: RouterOptions): string[] {
+  const warnings: string[] = [];
+  const names = Object.keys(router.dnsEnvironment ?? {});
+  if (router.dnsProvider === "cloudflare" && !names.some((name) => CREDENTIAL.test(name))) {
+    warnings.push(
+      `'router.dnsEnvironment' must have CF_DNS_API_TOKEN for Cloudflare, got ${names.join(", ") || "nothing"}; ` +
+        "add a token that may read your zone and edit its DNS",
+    );
+  }
+  if (router.behindCloudflare && Array.isArray(router.cidrs) && !router.cidrs.some(mayAdmitCloudflare)) {
+    warnings.push(
+      `'router.cidrs' must let Cloudflare's proxy in, got ${JSON.stringify(router.cidrs)}; ` +
+        `add "0.0.0.0/0" (the route's own 'cidrs' can keep the site private)`,
+    );
+  }
+  return warnings;
+}
+
+/** A token may be any network. */
+function mayAdmitCloudflare(text: string): boolean {
+  const cidr = parseNetwork(text);
+  return (
+    cidr === undefined || CLOUDFLARE_NETWORKS.some((one) => cidrsOverlap(cidr, parseNetwork(one) as Cidr))
+  );
 }

@@ -18,24 +18,20 @@ import { isWebPort } from "../../workloads/task-properties/published-port";
 import { machineList } from "../../ssh/host-keys";
 import { localStep, stepAccess } from "../../ssh/step";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
-import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { definitionText } from "../../workloads/task-definitions/task-definition";
 import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
-import { dnsProviderProblem } from "./dns-providers";
 import { PublishedPorts } from "./published-ports";
 import { validateRouter } from "./router-checks";
+import { childOf } from "../../../private/shared-children";
+import { dnsProviderProblem } from "./dns-providers";
 
 /** Properties for `Routers`. */
-export interface RoutersProps {
-  readonly clusterName: string;
+export interface RoutersProps extends ClusterBasics {
   /** Without them, the cluster has no routers. */
   readonly options?: RouterOptions;
-  readonly ssh: ResolvedSshAccess;
   readonly masters: readonly MesosHost[];
   readonly join: Join;
-  /** Whether the machines are gone for good. If so, a destroy does not contact them. */
-  readonly forget: boolean;
   /** Whether the machines are on AWS, where one that refuses connections is lost. */
   readonly isOnAws: boolean;
   /**
@@ -59,6 +55,8 @@ export interface RouterBalancer {
   /** Whether it ends HTTP, and has no HTTPS. */
   readonly isPlain?: boolean;
 }
+
+const SCRIPTS = join(__dirname, "node");
 
 const ROOT = "/opt/cdktf-mesos/router";
 
@@ -85,9 +83,6 @@ export class Routers extends Construct {
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
   private readonly agents = new Set<MesosHost>();
-  private files?: TerraformAsset;
-  private programs?: TerraformAsset;
-  private libraries?: TerraformAsset;
 
   constructor(
     scope: Construct,
@@ -197,7 +192,7 @@ export class Routers extends Construct {
           triggers: { instance_id: machine.instanceId as string, serves, published },
           dependsOn: [node],
           provisioners: onNode(this, this.props.ssh, machine, [
-            uploadDirectory(this.scripts().path, UPLOAD, { after: [setUp(check)] }),
+            uploadDirectory(this.asset("Files", SCRIPTS).path, UPLOAD, { after: [setUp(check)] }),
           ]),
         }),
     );
@@ -214,14 +209,14 @@ export class Routers extends Construct {
           ...(this.agents.has(machine) && this.settings(false)),
         }),
     });
-    this.programs ??= scriptDirectory(this, "Programs", join(bundledLibrary(), "machine/bundles"));
-    this.libraries ??= scriptDirectory(this, "Libraries", join(__dirname, "../../launcher/lib"));
+    const programs = this.asset("Programs", join(bundledLibrary(), "machine/bundles"));
+    const libraries = this.asset("Libraries", join(__dirname, "../../launcher/lib"));
     const files = [
-      { source: this.programs.path, destination: UPLOAD },
-      { source: `${this.libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
+      { source: programs.path, destination: UPLOAD },
+      { source: `${libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
     ];
     const steps: NodeStep[] = [
-      uploadDirectory(this.scripts().path, UPLOAD, { files }),
+      uploadDirectory(this.asset("Files", SCRIPTS).path, UPLOAD, { files }),
       { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
       { type: "remote-exec", inline: [setUp("install", ...nodeJsArguments(this.props.mirror))] },
@@ -235,8 +230,8 @@ export class Routers extends Construct {
       // A machine joins again when it gets new secrets.
       triggers: {
         joined: nodes.resourceOf(machine).id,
-        files: this.scripts().assetHash,
-        programs: this.programs.assetHash,
+        files: this.asset("Files", SCRIPTS).assetHash,
+        programs: programs.assetHash,
         settings,
         ...(keys && { dns_keys: keys }),
       },
@@ -247,9 +242,8 @@ export class Routers extends Construct {
     this.installed.push(resource);
   }
 
-  private scripts(): TerraformAsset {
-    this.files ??= scriptDirectory(this, "Files", join(__dirname, "node"));
-    return this.files;
+  private asset(id: string, folder: string): TerraformAsset {
+    return childOf(this, id, () => scriptDirectory(this, id, folder));
   }
 
   /** The options that masters or agents need. A change reinstalls the router there, while it keeps serving. */

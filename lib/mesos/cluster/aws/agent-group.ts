@@ -1,13 +1,12 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { MachineSize } from "../../../machine/instance-type";
-import { validateIdentifier } from "../../../private/identifier";
-import { validateWholeNumber } from "../../../private/whole-number";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { validateGroupName } from "../../workloads/placement/groups";
 import { taskResourcesOf, validateAgentResources, validateInstanceType } from "../common/agent-size";
-import { takenGroupNames } from "./group-scope";
-import { validateRootDisk } from "./node-group";
+import { takenGroupNames, validateRootDisk } from "./node-group";
+import { validateIdentifier, validateWholeNumber } from "../../../private/value-checks";
+import { type AgentKindProps } from "./nodes";
 
 /** The agents that `MesosCluster.addAgentGroup` has added. */
 export interface AgentGroup {
@@ -96,23 +95,13 @@ export interface ScalingGroupProps {
   readonly rootDiskGiB?: number;
 }
 
-/** A group of agents, with defaults applied. */
-export interface AgentGroupPlan {
-  readonly agentType: string;
-  readonly count: number;
-  readonly resources: MachineSize;
-  readonly spot: boolean;
-  readonly subnetIds?: string[];
-  readonly rootDiskGiB?: number;
-}
-
-/**
- * Checks a group, and applies its defaults.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
-export function planAgentGroup(scope: Construct, name: string, props: AgentGroupProps): AgentGroupPlan {
-  validateGroupName(scope, "groupName", name);
+/** Checks a group, and applies its defaults. */
+export function planAgentGroup(
+  scope: Construct,
+  group: string,
+  props: AgentGroupProps,
+): AgentKindProps & { readonly spot: boolean } {
+  validateGroupName(scope, "groupName", group);
   const { agentType, agentCount = 1, agentResources, spot = false, subnetIds, rootDiskGiB } = props;
   validateInstanceType(scope, "agentType", agentType);
   validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
@@ -126,20 +115,16 @@ export function planAgentGroup(scope: Construct, name: string, props: AgentGroup
   }
   for (const id of subnetIds ?? []) validateIdentifier(scope, "subnetIds", id);
   const resources = agentResources ?? taskResourcesOf(scope, agentType);
-  return { agentType, count: agentCount, resources, spot, subnetIds, rootDiskGiB };
+  return { group, instanceType: agentType, count: agentCount, resources, spot, subnetIds, rootDiskGiB };
 }
 
-/**
- * Checks a group whose size AWS changes, and applies its defaults. Its number of agents is the least.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
+/** Checks a group whose size AWS changes, and applies its defaults. */
 export function planScalingGroup(scope: Construct, name: string, props: ScalingGroupProps) {
   const { minCount = 0, maxCount, ...others } = props;
-  const plan = planAgentGroup(scope, name, others);
+  const { instanceType, resources, spot, subnetIds, rootDiskGiB } = planAgentGroup(scope, name, others);
   validateWholeNumber(scope, "maxCount", maxCount, [1, 1000]);
   validateWholeNumber(scope, "minCount", minCount, [0, maxCount]);
-  return { ...plan, count: minCount, maxCount };
+  return { instanceType, resources, spot, subnetIds, rootDiskGiB, minCount, maxCount };
 }
 
 /**

@@ -19,8 +19,7 @@ export interface AgentsProps extends NodeGroupProps {
    * @default - the agents that every cluster has
    */
   readonly group?: string;
-  /** Whether they are spot instances. */
-  readonly spot?: boolean;
+
   /**
    * Subnets they are spread over.
    *

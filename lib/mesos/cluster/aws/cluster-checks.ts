@@ -1,18 +1,22 @@
-import { Annotations, Token } from "cdktf";
+import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateCidrs } from "../../../network/cidr-checks";
 import type { INetwork } from "../../../network/i-network";
-import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKinds } from "../../../private/property-kinds";
-import { validateRetentionDays } from "../../../private/retention-days";
-import { validateSecret } from "../../../private/secret-check";
-import { validateKnownNumber, validateWholeNumber } from "../../../private/whole-number";
-import { validatePlainText } from "../../workloads/task-properties/text-checks";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import type { MesosClusterProps } from "./cluster-props";
 import { validateRootDisk } from "./node-group";
+import {
+  shown,
+  validateForm,
+  validateIdentifier,
+  validateKnownNumber,
+  validateRetentionDays,
+  validateWholeNumber,
+} from "../../../private/value-checks";
+import { validateNodeOptions } from "../common/join";
 
 /** Defaults of properties. */
 export const DEFAULTS = {
@@ -20,7 +24,6 @@ export const DEFAULTS = {
   masterType: "t3.small",
   agentCount: 3,
   agentType: "t3.large",
-  startTimeoutSec: 900,
 } as const;
 
 const KINDS = {
@@ -58,11 +61,7 @@ export function agentCountOf({ agentCount, mastersRunTasks }: MesosClusterProps)
   return agentCount ?? (mastersRunTasks ? 0 : DEFAULTS.agentCount);
 }
 
-/**
- * Checks the properties of a cluster.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
+/** Checks the properties of a cluster. */
 export function validateProps(scope: Construct, props: MesosClusterProps): void {
   validateKinds(scope, props, KINDS);
   validateOwnerName(scope, "clusterName", props.clusterName);
@@ -70,32 +69,24 @@ export function validateProps(scope: Construct, props: MesosClusterProps): void 
   validateRootDisk(scope, "rootDiskGiB", props.rootDiskGiB);
   validateRootDisk(scope, "masterRootDiskGiB", props.masterRootDiskGiB);
   validateCidrs(scope, "adminCidrs", props.adminCidrs);
-  if (props.bastionSecurityGroupId !== undefined) {
-    validateIdentifier(scope, "bastionSecurityGroupId", props.bastionSecurityGroupId);
-  } else if (props.adminCidrs.length === 0) {
+  validateIdentifier(scope, "bastionSecurityGroupId", props.bastionSecurityGroupId);
+  if (props.bastionSecurityGroupId === undefined && props.adminCidrs.length === 0) {
     throw new ValidationError(
       scope,
       `'adminCidrs' must hold at least one network like "203.0.113.7/32", got []; without one, nobody can reach the machines`,
     );
   }
-  validateKeyName(scope, props.keyName);
+  const keyRule = "the name of a key pair, 1 to 255 printable ASCII characters";
+  validateForm(scope, "keyName", props.keyName, /^[!-~](?:[ -~]{0,253}[!-~])?$/, keyRule);
   validateMasterCount(scope, props.masterCount ?? DEFAULTS.masterCount, props.network);
   validateRoles(scope, props);
   validateInstanceType(scope, "masterType", props.masterType ?? DEFAULTS.masterType);
   validateInstanceType(scope, "agentType", props.agentType ?? DEFAULTS.agentType);
   validateAgentResources(scope, props.agentResources);
-  if (props.volumeKeyArn !== undefined) validateIdentifier(scope, "volumeKeyArn", props.volumeKeyArn);
+  validateIdentifier(scope, "volumeKeyArn", props.volumeKeyArn);
   validateSubnets(scope, props.network, publicAddresses(props));
-  validateWholeNumber(
-    scope,
-    "startTimeoutSec",
-    props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
-    [60, 86400],
-  );
   if (props.taskLogDays !== undefined) validateRetentionDays(scope, "taskLogDays", props.taskLogDays);
-  validateSecret(scope, "clusterSecret", props.clusterSecret);
-  validateSecret(scope, "registryAuth", props.registryAuth);
-  validatePlainText(scope, "registryAuthVersion", props.registryAuthVersion ?? "");
+  validateNodeOptions(scope, props);
 }
 
 function validateRoles(scope: Construct, props: MesosClusterProps): void {
@@ -120,7 +111,7 @@ function validateRoles(scope: Construct, props: MesosClusterProps): void {
   if (mastersRunTasks || masterResources === undefined) return;
   throw new ValidationError(
     scope,
-    `'masterResources' must be left out unless masters run tasks, got ${JSON.stringify(masterResources)}; set 'mastersRunTasks'`,
+    `'masterResources' must be left out unless masters run tasks, got ${shown(masterResources)}; set 'mastersRunTasks'`,
   );
 }
 
@@ -133,18 +124,9 @@ function validateGroupNames(scope: Construct, clusterName: string): void {
   if (!`${clusterName}-`.startsWith("sg-")) return;
   throw new ValidationError(
     scope,
-    `'clusterName' must not begin with "sg-", got ${JSON.stringify(clusterName)}; ` +
+    `'clusterName' must not begin with "sg-", got ${shown(clusterName)}; ` +
       "AWS refuses security groups with such names, so put another word first",
   );
-}
-
-function validateKeyName(scope: Construct, keyName: string): void {
-  if (!Token.isUnresolved(keyName) && !/^[!-~](?:[ -~]{0,253}[!-~])?$/.test(keyName)) {
-    throw new ValidationError(
-      scope,
-      `'keyName' must be the name of a key pair, 1 to 255 printable ASCII characters, got ${JSON.stringify(keyName)}`,
-    );
-  }
 }
 
 function validateSubnets(scope: Construct, network: INetwork, isPublic: boolean): void {
@@ -163,7 +145,7 @@ function validateMasterCount(scope: Construct, masters: number, network: INetwor
   if (![1, 3, 5].includes(masters)) {
     throw new ValidationError(
       scope,
-      `'masterCount' must be 1, 3 or 5 so that ZooKeeper can form a majority, got ${masters}; use ${nearestOdd(masters)}`,
+      `'masterCount' must be 1, 3 or 5 so that ZooKeeper can form a majority, got ${masters}; use ${masters <= 1 ? 1 : masters <= 3 ? 3 : 5}`,
     );
   }
   if (masters > 1 && zones < 2) {
@@ -172,8 +154,4 @@ function validateMasterCount(scope: Construct, masters: number, network: INetwor
       `'network' must span at least 2 zones for ${masters} masters, got ${zones}; raise its 'zones', or use 1 master`,
     );
   }
-}
-
-function nearestOdd(masters: number): number {
-  return masters <= 1 ? 1 : masters <= 3 ? 3 : 5;
 }

@@ -7,16 +7,25 @@ import { ImportedNetwork } from "../../../network/imported-network";
 import type { INetwork } from "../../../network/i-network";
 import { WeaveNetwork } from "../../../weave/weave-network";
 import { artifactsFile } from "../../node/node-artifacts";
-import { type ResolvedSshAccess, resolveSshAccess } from "../../ssh/ssh-access";
+import { resolveSshAccess } from "../../ssh/ssh-access";
 import { masterResourcesOf, taskResourcesOf } from "../common/agent-size";
 import { agentCountOf, DEFAULTS, publicAddresses, validateProps } from "./cluster-checks";
-import type { MesosClusterProps } from "./cluster-props";
+import { type MesosClusterOptions, type MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "../common/master-addresses";
 import { validateOutbound } from "../../access/firewall/outbound-checks";
 import { CLOUD_REBOOT_HOURS, planRebootHours } from "../common/reboot-hours";
+import { type ClusterBasics } from "../../ssh/on-destroy";
+import { Network } from "../../../network/network";
+import { followProvider } from "../../../private/aws-provider";
+import { validateOwnerName } from "../../../private/owner-name";
+import { validateKind } from "../../../private/property-kinds";
+import { defaultNetworkId } from "../live-cluster-rules/kept-default-network";
+import { START_TIMEOUT_SEC } from "../common/join";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */
-export interface ClusterPlan {
+export interface ClusterPlan extends ClusterBasics {
+  /** Private addresses of the masters. */
+  readonly masterAddresses: string[];
   readonly masterType: string;
   /** CPUs and memory each master offers; undefined unless masters run tasks. */
   readonly masterResources?: MachineSize;
@@ -25,7 +34,6 @@ export interface ClusterPlan {
   readonly agentResources: MachineSize;
   readonly publicAddresses: boolean;
   readonly image: MachineImage;
-  readonly ssh: ResolvedSshAccess;
   /** Ranges of the masters' own subnets; none if they are in the subnets of the network. */
   readonly subnetCidrs: string[];
   readonly places: MasterPlace[];
@@ -39,11 +47,7 @@ export interface ClusterPlan {
   readonly rebootHours?: string;
 }
 
-/**
- * Checks the props and computes what follows from them.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
+/** Checks the props and computes what follows from them. */
 export function planCluster(scope: Construct, props: MesosClusterProps): ClusterPlan {
   validateProps(scope, props);
   const { network, masterType = DEFAULTS.masterType, agentType = DEFAULTS.agentType } = props;
@@ -53,29 +57,31 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
   for (const cidr of [network.vpcCidr, ...(network.secondaryCidrs ?? [])]) weave._validateAgainst(cidr);
   weave._warnOfAdministrators(props.adminCidrs);
   validateOutbound(scope, props.outbound ?? [], weave.ipRange);
+  const masters = placeMasters(scope, network, masterCount);
   return {
+    ...masters,
+    clusterName: props.clusterName,
+    forget: props.forget ?? false,
+    masterAddresses: masters.places.map(({ address }) => address),
     masterType,
-    masterResources: masterOffer(scope, props, masterType),
+    masterResources: props.mastersRunTasks
+      ? (props.masterResources ?? masterResourcesOf(scope, masterType))
+      : undefined,
     agentType,
     agentCount: agentCountOf(props),
     agentResources: props.agentResources ?? taskResourcesOf(scope, agentType),
     publicAddresses: publicAddresses(props),
     image,
     ssh: resolveSshAccess(scope, props.ssh, image.sshUser),
-    ...placeMasters(scope, network, masterCount),
     weave,
     artifacts: artifactsFile(scope, props.artifacts ?? {}, {
       mirror: props.artifactMirror,
       awaitsUpload: props.artifactFolder !== undefined,
     }),
     scaledArtifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror }),
-    startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
+    startTimeoutSec: props.startTimeoutSec ?? START_TIMEOUT_SEC,
     rebootHours: planRebootHours(scope, props.rebootHours ?? CLOUD_REBOOT_HOURS),
   };
-}
-
-function masterOffer(scope: Construct, props: MesosClusterProps, type: string): MachineSize | undefined {
-  return props.mastersRunTasks ? (props.masterResources ?? masterResourcesOf(scope, type)) : undefined;
 }
 
 function placeMasters(
@@ -98,4 +104,16 @@ function placeMasters(
   }
   if (network instanceof ImportedNetwork) network._takeMasterAddresses(scope);
   return { subnetCidrs: [], places: givenPlaces(masterAddresses, zones) };
+}
+
+/** The properties of a cluster, with a new network if they have none. */
+export function withNetwork(cluster: Construct, options: MesosClusterOptions): MesosClusterProps {
+  // Missing properties are refused later, with all other mistakes.
+  if (!options || options.network !== undefined) return options as MesosClusterProps;
+  const { clusterName: networkName } = options;
+  validateKind(cluster, "clusterName", networkName, { kind: "text", isRequired: true });
+  validateOwnerName(cluster, "clusterName", networkName);
+  const network = new Network(cluster.node.scope as Construct, defaultNetworkId(cluster), { networkName });
+  followProvider(network, cluster);
+  return { ...options, network };
 }

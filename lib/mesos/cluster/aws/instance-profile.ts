@@ -2,6 +2,7 @@ import { IamInstanceProfile as AwsInstanceProfile } from "@cdktf/provider-aws/li
 import { IamRole as AwsRole } from "@cdktf/provider-aws/lib/iam-role";
 import { Construct } from "constructs";
 import { tags } from "../../../private/tags";
+import { allowing } from "../../../private/iam-policy";
 
 /** Properties for `NodeInstanceProfile`. */
 export interface NodeInstanceProfileProps {
@@ -27,12 +28,7 @@ export class NodeInstanceProfile extends Construct {
       namePrefix: `${owner}-node-`,
       description,
       // This service name is valid in all partitions, including China.
-      assumeRolePolicy: JSON.stringify({
-        Version: "2012-10-17",
-        Statement: [
-          { Effect: "Allow", Principal: { Service: "ec2.amazonaws.com" }, Action: "sts:AssumeRole" },
-        ],
-      }),
+      assumeRolePolicy: allowing({ Principal: { Service: "ec2.amazonaws.com" }, Action: "sts:AssumeRole" }),
       // Tasks of other stacks may have added rights to the role.
       forceDetachPolicies: true,
       tags: tags(owner, part),

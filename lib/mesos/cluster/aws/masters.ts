@@ -12,9 +12,9 @@ import { tags } from "../../../private/tags";
 import { agentSubnets, type NodeGroupProps } from "./node-group";
 import { NodeInstanceProfile } from "./instance-profile";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
-import { keepMachineRoles } from "../live-cluster-rules/kept-machine-roles";
 import { type MasterPlace } from "../common/master-addresses";
 import type { MesosHost } from "../../ssh/mesos-host";
+import { keepMachineRoles } from "../live-cluster-rules/kept-roles";
 
 /** Properties for `Masters`. */
 export interface MastersProps extends NodeGroupProps {

@@ -7,7 +7,6 @@ import type { INetwork } from "../../../network/i-network";
 import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
 import { hideFromGit } from "../../../private/hide-from-git";
-import { validateIdentifier } from "../../../private/identifier";
 import { givenDependencies, ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
@@ -23,9 +22,8 @@ import {
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import { mesosResources } from "../../workloads/placement/agent-offers";
 import type { AgentKind } from "../../workloads/placement/agent-pool";
-import { type ClusterPlan, planCluster } from "./cluster-plan";
+import { type ClusterPlan, planCluster, withNetwork } from "./cluster-plan";
 import type { MesosClusterOptions, MesosClusterProps } from "./cluster-props";
-import { withNetwork } from "./default-network";
 import {
   Firewall,
   validateDescription,
@@ -51,8 +49,7 @@ import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
 import { leanAgentArchive } from "../../node/node-files";
 import type { NodeArtifacts } from "../../node/node-artifacts";
 import { ZOOKEEPER_PORT } from "../../../contracts/ports";
-import { openPublishedPorts } from "../../access/routes/cloud-ports";
-import { openRouters } from "../../access/routes/cloud-routers";
+import { openPublishedPorts, openRouters } from "../../access/routes/cloud-routers";
 import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
 import type { MesosHost } from "../../ssh/mesos-host";
@@ -60,6 +57,9 @@ import { checkPrivateKey, waitFor } from "../../ssh/private-key";
 import { CloudVolumes } from "../../workloads/volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "../../workloads/volumes/volume";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import { validateIdentifier } from "../../../private/value-checks";
+import { type OutboundRule } from "../../access/firewall/outbound-rule";
+import { childOf } from "../../../private/shared-children";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
 export class MesosCluster extends Construct implements IMesosCluster {
@@ -172,20 +172,21 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
 
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh));
-    this.#firewall = createFirewall(this, options, plan);
+    const place = { owner: plan.clusterName, vpcId: options.network.vpcId, sshPort: ssh.port };
+    this.#firewall = new Firewall(this, "Firewall", { ...options, ...place });
     const { groupIds } = this.#firewall;
     keepNameAndRange(this, props.clusterName, plan.weave.ipRange);
-    const [reachable, record] = createChecks(this, options, plan, this.#firewall);
-    const checks = [reachable, record];
+    const checks = createChecks(this, options, plan, this.#firewall);
+    const [reachable, record] = checks;
     this._nodes = new Nodes(this, { plan, options, securityGroupIds: groupIds, dependsOn: checks });
     if (count > 0) this._nodes.addAgents("Agents", { instanceType: agentType, count, resources });
     const { masters, agents, agentAddresses } = this._nodes;
 
     this.clusterName = options.clusterName;
     this.network = options.network;
-    this.masterUrl = zooKeeperUrl(addressesOf(plan), ZOOKEEPER_PORT);
+    this.masterUrl = zooKeeperUrl(plan.masterAddresses, ZOOKEEPER_PORT);
     this.masters = masters.hosts;
-    this.masterAddresses = addressesOf(plan);
+    this.masterAddresses = plan.masterAddresses;
     this.masterRoleArn = masters.roleArn;
     this.masterSecurityGroupId = groupIds.masters;
     this.agents = agents;
@@ -195,9 +196,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.sshUser = ssh.user;
     this._givenArtifacts = options.artifacts ?? {};
 
-    this.#join = this.#createJoin(options, plan, privateKey, [reachable, record]);
+    this.#join = this.#createJoin(options, plan, privateKey, checks);
     this.ready = [this.#join.ready];
-    this.#volumes = this.#createVolumes(options, plan, privateKey);
+    const volumes = { ...plan, first: privateKey, ready: this.ready, agents: this._nodes.cloudAgents };
+    this.#volumes = new CloudVolumes(this, "Volumes", volumes);
     this._routers = this.#createRouters(options, plan);
     this._launcher = this.#createLauncher(options, plan, reachable);
     keepDefaultNetwork(this, record, props.network);
@@ -238,15 +240,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addAgentGroup(groupName: string, props: AgentGroupProps): AgentGroup {
     refuseUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
-    const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
+    const kind = planAgentGroup(this, groupName, props);
+    const { count, resources } = kind;
     refuseLateGroup(this, groupName, this._launcher.teardown.names);
-    const hosts = this._nodes.addAgents(groupName, {
-      instanceType: agentType,
-      count,
-      resources,
-      group: groupName,
-      ...others,
-    });
+    const hosts = this._nodes.addAgents(groupName, kind);
     const first = this.agents.length - hosts.length;
     const added = this.#agentsFrom(first);
     for (const [index, [key, host]] of [...added].entries()) {
@@ -255,12 +252,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.#groups.push({ group: groupName, count, resources });
     this.#join.addAgents(groupName, hosts);
     this._routers.install(added);
-    return {
-      groupName,
-      agents: [...hosts],
-      agentAddresses: this.agentAddresses.slice(first),
-      agentResources: resources,
-    };
+    const agentAddresses = this.agentAddresses.slice(first);
+    return { groupName, agents: [...hosts], agentAddresses, agentResources: resources };
   }
 
   /**
@@ -278,14 +271,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
     refuseUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
-    const plan = planScalingGroup(this, groupName, props);
-    const { agentType, count, maxCount, resources, ...others } = plan;
+    const { resources, ...kind } = planScalingGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.teardown.names);
     const name = this._nodes.addScalingGroup(groupName, {
-      instanceType: agentType,
-      minCount: count,
-      maxCount,
-      ...others,
+      ...kind,
       // A replica of what every agent serves would be missing on one of the others.
       offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
       passwords: this.#join.handed("agent"),
@@ -293,7 +282,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       reach: this.#join.masters,
     });
     this.#join.acceptMore();
-    this.#groups.push({ group: groupName, count, maxCount, resources });
+    this.#groups.push({ group: groupName, count: kind.minCount, maxCount: kind.maxCount, resources });
     return name;
   }
 
@@ -333,7 +322,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a network is not a CIDR, or the port must not be opened
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
-    validateRuleId(this, "id", id);
+    validateRuleId(this, id);
     validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
@@ -351,7 +340,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when `securityGroupId` is not an id, or the port must not be opened
    */
   public allowGroupToAgents(id: string, port: number, securityGroupId: string, why: string): void {
-    validateRuleId(this, "id", id);
+    validateRuleId(this, id);
     validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
     validateIdentifier(this, "securityGroupId", securityGroupId);
     validateDescription(this, "why", why);
@@ -364,28 +353,17 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @internal
    */
   public _allowOutbound(port: number, why: string): void {
-    const props = { owner: this.clusterName, agentGroupId: this.agentSecurityGroupId, rules: [] };
-    const outbound = this.node.tryFindChild("Outbound") ?? new Outbound(this, "Outbound", props);
-    (outbound as Outbound).allowPort(port, why);
+    this.#outbound([]).allowPort(port, why);
   }
 
-  #createVolumes(
-    { clusterName, forget = false }: MesosClusterProps,
-    { ssh }: ClusterPlan,
-    first: TerraformData,
-  ): CloudVolumes {
-    const [ready, agents] = [this.ready, this._nodes.cloudAgents];
-    return new CloudVolumes(this, "Volumes", { clusterName, ssh, first, ready, forget, agents });
+  #outbound(rules: OutboundRule[]): Outbound {
+    const props = { owner: this.clusterName, agentGroupId: this.agentSecurityGroupId, rules };
+    return childOf(this, "Outbound", (id) => new Outbound(this, id, props));
   }
 
-  #createRouters(
-    { clusterName, router, image, artifactMirror, forget = false }: MesosClusterProps,
-    { ssh }: ClusterPlan,
-  ): Routers {
+  #createRouters({ router, image, artifactMirror }: MesosClusterProps, plan: ClusterPlan): Routers {
     const routers = new Routers(this, "Routers", {
-      clusterName,
-      ssh,
-      forget,
+      ...plan,
       options: router,
       masters: this.masters,
       join: this.#join,
@@ -411,24 +389,21 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   #createJoin(
     options: MesosClusterProps,
-    { ssh, startTimeoutSec, rebootHours }: ClusterPlan,
+    plan: ClusterPlan,
     privateKey: TerraformData,
-    [reachable, record]: readonly [TerraformData, TerraformData],
+    checks: readonly TerraformData[],
   ): Join {
     return new Join(this, "Join", {
-      clusterName: this.clusterName,
+      ...plan,
       masters: this.masters,
       agents: this.agents,
       machines: this._nodes.machines,
       agentAddresses: this.agentAddresses,
-      ssh,
       privateKey,
       // Unlike on hosts of your own, Mesos does not use Weave's encrypted network.
       options: { ...options, tls: options.tls ?? true },
-      startTimeoutSec,
-      rebootHours,
-      oldest: reachable,
-      reach: [reachable, record, ...this._nodes.masters.reach],
+      oldest: checks[0],
+      reach: [...checks, ...this._nodes.masters.reach],
     });
   }
 
@@ -437,7 +412,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     { ssh, masterType, masterResources, agentCount, agentResources, rebootHours }: ClusterPlan,
     oldest: TerraformData,
   ): Launcher {
-    const outbound = allowOutbound(this, options);
+    const outbound = options.outbound === undefined ? [] : this.#outbound(options.outbound).rules;
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
       hosts: this.masters,
@@ -470,31 +445,6 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 }
 
-/** Private addresses of the masters. */
-function addressesOf({ places }: ClusterPlan): string[] {
-  return places.map(({ address }) => address);
-}
-
-function createFirewall(cluster: Construct, props: MesosClusterProps, { ssh }: ClusterPlan): Firewall {
-  return new Firewall(cluster, "Firewall", {
-    owner: props.clusterName,
-    vpcId: props.network.vpcId,
-    adminCidrs: props.adminCidrs,
-    sshPort: ssh.port,
-    bastionSecurityGroupId: props.bastionSecurityGroupId,
-  });
-}
-
-/** Creates the rules of `outbound`, and returns them. */
-function allowOutbound(
-  cluster: MesosCluster,
-  { clusterName: owner, outbound: rules }: MesosClusterProps,
-): ITerraformDependable[] {
-  if (rules === undefined) return [];
-  return new Outbound(cluster, "Outbound", { owner, agentGroupId: cluster.agentSecurityGroupId, rules })
-    .rules;
-}
-
 /** Creates what machines wait for: access to the internet, and the checks that the cluster is the only one of its name and has its number of masters. */
 function createChecks(
   cluster: Construct,
@@ -514,7 +464,7 @@ function createChecks(
     clusterName,
     vpcId: network.vpcId,
     masterCount: plan.places.length,
-    addresses: addressesOf(plan),
+    addresses: plan.masterAddresses,
   });
   return [reachable, record];
 }

@@ -1,23 +1,18 @@
-import type { ITerraformDependable } from "cdktf";
-import type { Construct } from "constructs";
+import { Construct } from "constructs";
 import type { INetwork } from "../../../network/i-network";
-import { validateWholeNumber } from "../../../private/whole-number";
+import { validateWholeNumber } from "../../../private/value-checks";
+import { type MachineProps } from "../../../machine/machine";
 
 /** Settings that all machines of a role share. */
-export interface NodeGroupProps {
-  readonly owner: string;
+export interface NodeGroupProps extends Omit<
+  MachineProps,
+  "part" | "instanceProfile" | "attachment" | `userData${string}`
+> {
   readonly network: INetwork;
   /** Whether the machines are in public subnets and have public addresses. */
   readonly publicAddresses: boolean;
   readonly securityGroupId: string;
-  readonly imageId: string;
-  readonly instanceType: string;
-  readonly keyName: string;
-  readonly volumeGiB: number;
-  /** Size of the root disk if the program sets one, instead of `volumeGiB`. */
-  readonly rootDiskGiB?: number;
-  readonly volumeKeyArn?: string;
-  readonly dependsOn: ITerraformDependable[];
+
   /**
    * Makes the error that stops a plan if the live machines have another type than `instanceType`.
    *
@@ -36,11 +31,31 @@ export function agentSubnets({
   return publicAddresses ? network.publicSubnetIds : network.privateSubnetIds;
 }
 
-/**
- * Checks the size of a root disk. Not every image can boot from one above 2 TiB.
- *
- * @throws ValidationError naming the property, the range and the value
- */
+/** Checks the size of a root disk. Not every image can boot from one above 2 TiB. */
 export function validateRootDisk(scope: Construct, property: string, sizeGiB: number | undefined): void {
   if (sizeGiB !== undefined) validateWholeNumber(scope, property, sizeGiB, [20, 2048]);
+}
+
+/**
+ * Ids that children of a cluster got when groups could already have them as names. Give a further child an id with a hyphen, which no
+ * group can have.
+ */
+const SHARED_IDS = ["Volumes", "Routers", "Outbound", "KeyLayout", "KeyText"];
+
+/**
+ * The scope of a group's construct. If the cluster needs its id, that is a child `Default`, which cdktf leaves out of the ids of
+ * resources.
+ */
+export function groupScope(cluster: Construct, groupName: string): Construct {
+  if (!SHARED_IDS.includes(groupName)) return cluster;
+  return (cluster.node.tryFindChild("Default") as Construct | undefined) ?? new Construct(cluster, "Default");
+}
+
+/** The names that a new group cannot have: those of other groups, and of children of the cluster that do not share their id. */
+export function takenGroupNames(cluster: Construct): string[] {
+  const idsIn = (scope?: Construct) => scope?.node.children.map(({ node }) => node.id) ?? [];
+  return [
+    ...idsIn(cluster).filter((id) => !SHARED_IDS.includes(id)),
+    ...idsIn(cluster.node.tryFindChild("Default")).filter((id) => SHARED_IDS.includes(id)),
+  ];
 }

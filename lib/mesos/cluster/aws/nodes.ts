@@ -13,10 +13,9 @@ import type { Role } from "../../../contracts/ports";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { CloudAgent } from "../../workloads/volumes/cloud-volume-plan";
 import { Agents, type AgentsProps } from "./agents";
-import { agentSubnets, type NodeGroupProps } from "./node-group";
+import { agentSubnets, groupScope, type NodeGroupProps } from "./node-group";
 import type { ClusterPlan } from "./cluster-plan";
 import type { MesosClusterProps } from "./cluster-props";
-import { groupScope } from "./group-scope";
 import { NodeInstanceProfile } from "./instance-profile";
 import { quorum } from "../common/master-addresses";
 import { Masters } from "./masters";
@@ -83,7 +82,7 @@ export class Nodes {
   ) {
     const { taskLogDays: days, clusterName: owner } = props.options;
     const shared = this.sharedProps();
-    this.taskLogs = days === undefined ? undefined : new TaskLogs(cluster, "TaskLogs", { owner, days });
+    this.taskLogs = days === undefined ? undefined : new TaskLogs(cluster, "TaskLogs", owner, days);
     this.masters = this.createMasters(shared);
     this.machines = [...this.masters.machines];
     const profile = this.createAgentProfile();

@@ -17,9 +17,9 @@ import { tags } from "../../../private/tags";
 import { tagScaledMachines } from "./default-tags";
 import { archiveParts, fetcherArchive, SECRET_CHARACTERS } from "./group-files";
 import { NodeInstanceProfile } from "./instance-profile";
-import { createTemplate, outdatedInGroup } from "./launch-template";
-import { explainKeyGrant } from "./volume-key-grant";
+import { createTemplate, explainKeyGrant, outdatedInGroup } from "./launch-template";
 import type { ScalingGroupConfig } from "./scaling-group-config";
+import { allowing } from "../../../private/iam-policy";
 
 /**
  * Agents whose number AWS changes, so no Terraform gives them their secrets. They read them with a role that has no other right,
@@ -124,31 +124,23 @@ export class ScalingGroup extends Construct {
     const [partition, region, account] = [1, 3, 4].map((index) =>
       Token.asString(Fn.element(Fn.split(":", secret.arn), index)),
     );
-    const groups = `arn:${partition}:autoscaling:${region}:${account}:autoScalingGroup:*`;
+    const group = `arn:${partition}:autoscaling:${region}:${account}:autoScalingGroup:*:autoScalingGroupName/${this.config.groupName}`;
     const secrets = [secret.arn, ...parts.map((part) => part.secret.arn)];
     return new AwsRolePolicy(this, "Rights", {
       role: Fn.basename(profile.roleArn),
-      policy: JSON.stringify({
-        Version: "2012-10-17",
-        Statement: [
-          { Effect: "Allow", Action: "secretsmanager:GetSecretValue", Resource: secrets },
-          {
-            Effect: "Allow",
-            Action: "autoscaling:CompleteLifecycleAction",
-            Resource: `${groups}:autoScalingGroupName/${this.config.groupName}`,
-          },
-        ],
-      }),
+      policy: allowing(
+        { Action: "secretsmanager:GetSecretValue", Resource: secrets },
+        { Action: "autoscaling:CompleteLifecycleAction", Resource: group },
+      ),
     });
   }
 
   /** Weave's addresses of a machine are free again once the first master knows that AWS has ended it. */
   private letMastersLook(): void {
-    // AWS grants this right for all machines of an account only.
-    const statement = { Effect: "Allow", Action: "ec2:DescribeInstances", Resource: "*" };
     new AwsRolePolicy(this, "MasterRights", {
       role: Fn.basename(this.config.masterRoleArn),
-      policy: JSON.stringify({ Version: "2012-10-17", Statement: [statement] }),
+      // AWS grants this right for all machines of an account only.
+      policy: allowing({ Action: "ec2:DescribeInstances", Resource: "*" }),
     });
   }
 

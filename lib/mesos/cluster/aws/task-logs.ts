@@ -4,13 +4,7 @@ import { Fn } from "cdktf";
 import { Construct } from "constructs";
 import { tags } from "../../../private/tags";
 import type { NodeSettings } from "../../node/node-user-data";
-
-/** Properties for `TaskLogs`. */
-export interface TaskLogsProps {
-  readonly owner: string;
-  /** Days to keep the output: one of CloudWatch's retention periods. */
-  readonly days: number;
-}
+import { allowing } from "../../../private/iam-policy";
 
 /** CloudWatch log group to which agents send the output of their tasks. It is destroyed together with the cluster. */
 export class TaskLogs extends Construct {
@@ -18,7 +12,8 @@ export class TaskLogs extends Construct {
   public readonly nodeSettings: NodeSettings;
   private readonly group: AwsLogGroup;
 
-  constructor(scope: Construct, id: string, { owner, days }: TaskLogsProps) {
+  /** @param days to keep the output: one of CloudWatch's retention periods */
+  constructor(scope: Construct, id: string, owner: string, days: number) {
     super(scope, id);
     // User-data contains the name, so it must be known at synth.
     const name = `${owner}-task-logs`;
@@ -38,15 +33,9 @@ export class TaskLogs extends Construct {
   public allow(scope: Construct, roleArn: string): void {
     new AwsRolePolicy(scope, "LogRights", {
       role: Fn.basename(roleArn),
-      policy: JSON.stringify({
-        Version: "2012-10-17",
-        Statement: [
-          {
-            Effect: "Allow",
-            Action: ["logs:CreateLogStream", "logs:PutLogEvents"],
-            Resource: `${this.group.arn}:*`,
-          },
-        ],
+      policy: allowing({
+        Action: ["logs:CreateLogStream", "logs:PutLogEvents"],
+        Resource: `${this.group.arn}:*`,
       }),
     });
   }

@@ -7,22 +7,16 @@ import {
   taskResources,
   taskResourcesBesideMaster,
 } from "../../../machine/instance-type";
-import { validateKnown } from "../../../private/known-at-synth";
-import { validateKnownNumber } from "../../../private/whole-number";
+import { shown, validateForm, validateKnown, validateKnownNumber } from "../../../private/value-checks";
 
 /** @throws ValidationError when a type is not one for x86-64 */
 export function validateInstanceType(scope: Construct, property: string, instanceType: string): void {
   validateKnown(scope, property, instanceType, "the type itself");
-  if (!/^[a-z0-9-]+\.[a-z0-9-]+$/.test(instanceType)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be an instance type like "t3.large", got ${JSON.stringify(instanceType)}`,
-    );
-  }
+  validateForm(scope, property, instanceType, /^[a-z0-9-]+\.[a-z0-9-]+$/, 'an instance type like "t3.large"');
   if (isArm(instanceType)) {
     throw new ValidationError(
       scope,
-      `'${property}' must be an x86-64 instance type, got ${JSON.stringify(instanceType)}, which is Arm; ` +
+      `'${property}' must be an x86-64 instance type, got ${shown(instanceType)}, which is Arm; ` +
         "Mesos, Weave and the Sock Shop images are built for amd64 only",
     );
   }
@@ -47,7 +41,7 @@ export function taskResourcesOf(scope: Construct, agentType: string): MachineSiz
   if (resources.memoryMiB <= 0) {
     throw new ValidationError(
       scope,
-      `'agentType' must leave memory for tasks, got ${JSON.stringify(agentType)}, whose ${size.memoryMiB} MiB ` +
+      `'agentType' must leave memory for tasks, got ${shown(agentType)}, whose ${size.memoryMiB} MiB ` +
         "the system, Mesos and Weave need; use a larger type",
     );
   }
@@ -71,18 +65,14 @@ export function masterResourcesOf(scope: Construct, masterType: string): Machine
   if (size.memoryMiB < 2048) {
     throw new ValidationError(
       scope,
-      `'masterType' must have at least 2 GiB of memory to run tasks, got ${JSON.stringify(masterType)} with ${size.memoryMiB} MiB; ` +
+      `'masterType' must have at least 2 GiB of memory to run tasks, got ${shown(masterType)} with ${size.memoryMiB} MiB; ` +
         "use t3.small or a larger type",
     );
   }
   return taskResourcesBesideMaster(size);
 }
 
-/**
- * Checks the CPUs and memory that each agent offers to tasks.
- *
- * @throws ValidationError naming the property and the value
- */
+/** Checks the CPUs and memory that each agent offers to tasks. */
 export function validateAgentResources(
   scope: Construct,
   resources: MachineSize | undefined,

@@ -11,11 +11,12 @@ import {
   UNUSABLE_FOLDER,
   verifiedFiles,
 } from "../../../contracts/artifact-folder";
-import { validateKnown } from "../../../private/known-at-synth";
 import { shellWord } from "../../../contracts/shell-word";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
-import { UPLOADS } from "../../ssh/connection";
+import { remote, UPLOADS } from "../../ssh/connection";
+import { shown, validateKnown } from "../../../private/value-checks";
+import { addCheck } from "../../../private/kept-value";
 import { withMetadata } from "../../../private/with-metadata";
 
 type Provisioner = FileProvisioner | RemoteExecProvisioner;
@@ -47,22 +48,16 @@ export function savedArtifacts(
   } catch (error) {
     const problem = existsSync(path) ? `in which ${(error as Error).message}` : "which does not exist";
     Annotations.of(scope).addWarning(
-      `a deploy will be refused: 'artifactFolder' must be an intact folder from save-artifacts, got ${JSON.stringify(folder)}, ${problem}; ` +
+      `a deploy will be refused: 'artifactFolder' must be an intact folder from save-artifacts, got ${shown(folder)}, ${problem}; ` +
         "restore it from a copy, remove the property, or save it again: " +
         `npx cdktf-mesos save-artifacts ${shellWord(path)}`,
     );
-    if (check !== undefined) refusePlans(check);
+    if (check === undefined) return [];
+    // A condition must refer to something.
+    addCheck(check, "precondition", 'terraform.workspace == ""', UNUSABLE_FOLDER);
+    withMetadata(check, () => ({ lacksArtifacts: true }));
     return [];
   }
-}
-
-/** Terraform checks no preconditions in a destroy. */
-function refusePlans(check: TerraformData): void {
-  const { precondition = [], ...others } = check.lifecycle ?? {};
-  // A condition must refer to something.
-  const never = { condition: '${terraform.workspace == ""}', errorMessage: UNUSABLE_FOLDER };
-  check.lifecycle = { ...others, precondition: [...precondition, never] };
-  withMetadata(check, () => ({ lacksArtifacts: true }));
 }
 
 /**
@@ -81,13 +76,13 @@ export function uploadArtifacts(
     `echo '${sha256}  ${folder}/${name}' | sha256sum --check --status || ` +
     `{ echo "the upload of ${name} from 'artifactFolder' differs from its checksum; deploy again" >&2; exit 1; }`;
   return [
-    run(`rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`),
+    remote(`rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`),
     ...files.map(({ name, path }): Provisioner => ({
       type: "file",
       source: terraformLiteral(path),
       destination: `${folder}/${name}`,
     })),
-    run(...files.map(check), ...then),
+    remote(...files.map(check), ...then),
   ];
 }
 
@@ -102,9 +97,5 @@ export function bootWithArtifacts(files: readonly SavedArtifact[], awaitBoot: Pr
     `sudo mv ${AWAITED}.new ${AWAITED}`,
     `rmdir ${SAVED_UPLOADS}`,
   ];
-  return [...uploadArtifacts(files, SAVED_UPLOADS, ...handOver), awaitBoot, run(`sudo rm -r ${AWAITED}`)];
-}
-
-function run(...commands: string[]): Provisioner {
-  return { type: "remote-exec", inline: ["set -eu", ...commands] };
+  return [...uploadArtifacts(files, SAVED_UPLOADS, ...handOver), awaitBoot, remote(`sudo rm -r ${AWAITED}`)];
 }

@@ -17,6 +17,7 @@ import { FETCH_ADVICE } from "../../node/changed-secret";
 import type { SecretSource } from "../../node/node-secrets";
 import { savedKeySecret } from "./key-secret";
 import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile, secretName } from "./secret-files";
+import { addCheck } from "../../../private/kept-value";
 
 /**
  * Terraform expression for the secret that a cluster has in the project's folder; empty if it has none. A plan is refused if the source
@@ -44,30 +45,28 @@ export function generatedSecret(
   const keyFile = (at: string) => keyFileText(dependable(check), oldest ? dependable(oldest) : at);
   const generatedAt = (at: string) => secretOf(at, secretFile(record, clusterName, at));
   record.provisioners = generation(record, clusterName, `${mayGenerate} && ${isNeeded}`);
-  const postcondition = [
-    ...(record.lifecycle?.postcondition ?? []),
-    {
-      condition: `\${!${isNeeded} || ${generatedAt("self")} != ""${orFetched}}`,
-      errorMessage:
-        `${SECRET_ERROR} ${clusterName} come from a generated secret, and ${secretName(clusterName, "self")} is missing or has another one. ${advice}` +
-        `Copy ${COPY_ADVICE}. ` +
-        `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
-    },
-  ];
+  addCheck(
+    record,
+    "postcondition",
+    `!${isNeeded} || ${generatedAt("self")} != ""${orFetched}`,
+    `${SECRET_ERROR} ${clusterName} come from a generated secret, and ${secretName(clusterName, "self")} is missing or has another one. ${advice}` +
+      `Copy ${COPY_ADVICE}. ` +
+      `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
+  );
   const secrets = [generatedAt(address)];
   if (fetched === undefined) {
     const key = { file: keyFile(address), text: keyText, isUnused: needsNoKey(address) };
     secrets.push(savedKeySecret(record, clusterName, key));
   } else {
-    postcondition.push({
-      condition: `\${${needsNoKey("self")} || can(${keyIn(keyFile("self"))})${orFetched}}`,
-      errorMessage:
-        `${SECRET_ERROR} ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
+    addCheck(
+      record,
+      "postcondition",
+      `${needsNoKey("self")} || can(${keyIn(keyFile("self"))})${orFetched}`,
+      `${SECRET_ERROR} ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
         `a public key. ${advice}Put back a copy of the original file; removing the passphrase again would give other passwords. To go on with ` +
         `a passphrase or an ssh-agent, ${NEW_PASSWORDS}.`,
-    });
+    );
   }
-  record.lifecycle = { ...record.lifecycle, postcondition };
   return new TerraformLocal(record, "Generated", `\${join("", [${secrets.join(", ")}])}`).asString;
 }
 

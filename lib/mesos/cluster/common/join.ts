@@ -4,7 +4,6 @@ import { Construct } from "constructs";
 import type { Machine } from "../../../machine/machine";
 import { returnToMajority } from "../live-cluster-rules/keep-majority";
 import { runningMachines } from "../live-cluster-rules/running-machines";
-import { sha256 } from "../../../contracts/hash";
 import { resolvedOnce } from "../../../private/resolved-once";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
@@ -16,12 +15,16 @@ import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/no
 import { hadNoKey, keyText } from "../../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../../node/node-secrets";
 import type { NodeOptions } from "../../node/node-options";
-import { type NodeStep, onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
+import { type NodeStep, onNode, remote, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { FilesAsset } from "../../workloads/task-definitions/files-asset";
+import { archiveAsset } from "../../workloads/task-definitions/files-asset";
 import { bootWithArtifacts, type SavedArtifact, savedArtifacts } from "./artifact-upload";
 import { rebootPlanCommand } from "./reboot-hours";
 import { loginsHash } from "./registry-auth";
+import { validateWholeNumber } from "../../../private/value-checks";
+import { childOf } from "../../../private/shared-children";
+import { validateSecret } from "../../../private/secret-check";
+import { validatePlainText } from "../../workloads/task-properties/text-checks";
 
 /** Properties for `Join`. */
 export interface JoinProps {
@@ -65,6 +68,17 @@ export interface JoinProps {
   readonly rebootHours?: string;
   /** Resources that must exist before the machines can be reached. */
   readonly reach: readonly ITerraformDependable[];
+}
+
+/** The default of `startTimeoutSec`. */
+export const START_TIMEOUT_SEC = 900;
+
+/** Checks the options with which machines join. */
+export function validateNodeOptions(scope: Construct, options: NodeOptions): void {
+  validateWholeNumber(scope, "startTimeoutSec", options.startTimeoutSec ?? START_TIMEOUT_SEC, [60, 86400]);
+  validateSecret(scope, "clusterSecret", options.clusterSecret);
+  validateSecret(scope, "registryAuth", options.registryAuth);
+  validatePlainText(scope, "registryAuthVersion", options.registryAuthVersion ?? "");
 }
 
 /** Directory of the nodes' own scripts. */
@@ -176,12 +190,7 @@ export class Join extends Construct {
    * many times in a plan.
    */
   private files(roles: readonly NodeRole[]): string {
-    const name = `${idOfRoles(roles)}Files`;
-    const archive = nodeArchive(roles);
-    const asset =
-      (this.node.tryFindChild(name) as FilesAsset | undefined) ??
-      new FilesAsset(this, name, { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") });
-    return asset.path;
+    return childOf(this, `${idOfRoles(roles)}Files`, (id) => archiveAsset(this, id, nodeArchive(roles))).path;
   }
 
   /** Waits for the boot, and uploads secrets and files. A host of your own has a shared connection from its setup. */
@@ -197,7 +206,7 @@ export class Join extends Construct {
     if (source !== undefined)
       return [{ type: "shared", before: boot, files: [{ source, destination: NODE_FILES }] }, secrets];
     return [
-      ...bootWithArtifacts(this.saved, { type: "remote-exec", inline: ["set -eu", ...boot] }),
+      ...bootWithArtifacts(this.saved, remote(...boot)),
       secrets,
       { type: "file", source: this.files(roles), destination: NODE_FILES },
     ];
@@ -220,15 +229,11 @@ export class Join extends Construct {
         dependsOn: [...after],
         provisioners: onNode(this, ssh, machine, [
           ...this.uploads(roles),
-          {
-            type: "remote-exec",
-            inline: [
-              "set -eu",
-              [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
-              `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
-              `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
-            ],
-          },
+          remote(
+            [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
+            `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
+            `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
+          ),
         ]),
       });
       this.joined.set(machine, resource);
@@ -265,14 +270,9 @@ export class Join extends Construct {
     const commands = [
       () => rebootPlanCommand(rebootHours, counts()),
       () => `sudo ${BIN}/cluster-status --wait ${startTimeoutSec} ${counts()}`,
-    ];
+    ].map((produce) => Lazy.stringValue({ produce }));
     const ready = new NullResource(this, "Ready", {
-      provisioners: onNode(this, ssh, masters[0] as MesosHost, [
-        {
-          type: "remote-exec",
-          inline: ["set -eu", ...commands.map((produce) => Lazy.stringValue({ produce }))],
-        },
-      ]),
+      provisioners: onNode(this, ssh, masters[0] as MesosHost, [remote(...commands)]),
       lifecycle: machines.length === 0 ? undefined : { precondition: [runningMachines(this, machines)] },
     });
     const triggers = () => ({

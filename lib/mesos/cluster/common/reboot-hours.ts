@@ -1,7 +1,7 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { knownZone } from "../../workloads/jobs/schedule-checks";
+import { shown } from "../../../private/value-checks";
 
 const OFF = "off";
 
@@ -23,8 +23,7 @@ export const CLOUD_REBOOT_HOURS = "02:00-05:00";
 export function planRebootHours(scope: Construct, hours: string = OFF): string | undefined {
   if (hours === OFF) return undefined;
   const refuse = (rule: string, fix: string) => {
-    const got = Token.isUnresolved(hours) ? "a token" : JSON.stringify(hours);
-    return new ValidationError(scope, `'rebootHours' must ${rule}, got ${got}; ${fix}`);
+    return new ValidationError(scope, `'rebootHours' must ${rule}, got ${shown(hours)}; ${fix}`);
   };
   const [, from, to, zone] = HOURS.exec(hours) ?? [];
   if (from === undefined || from === to) {

@@ -86,25 +86,23 @@ export class HostCluster extends Construct implements IMesosCluster {
     const guard = this.#createGuard(props);
     const reach = this.#setUp(props, files, guard, privateKey);
     const join = new Join(this, "Join", {
-      clusterName: this.clusterName,
+      ...plan,
       masters: this.masters,
       agents: this.agents,
       machines: [],
       files: files.archives,
       agentIds: plan.agents.map((agent) => agent.id),
       agentAddresses: plan.agents.map(({ address }) => address),
-      ssh,
       privateKey,
       options: props,
-      startTimeoutSec: plan.startTimeoutSec,
-      rebootHours: plan.rebootHours,
       mastersKeepSecret: true,
       reach,
     });
     this.#keepJoined(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
-    this.#volumes = this.#createVolumes(props, privateKey);
+    const volumes = { ...plan, agents: this.agents, ready: this.ready, first: privateKey };
+    this.#volumes = new HostVolumes(this, "Volumes", volumes);
     this.#routers = this.#createRouters(props, join);
     this._launcher = this.#createLauncher(props, guard);
     this.#protect(props, guard, join);
@@ -133,7 +131,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a network is not a CIDR, or the port must not be opened
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
-    validateRuleId(this, "id", id);
+    validateRuleId(this, id);
     for (const { port: sshPort = this.#plan.ssh.port } of this.agents)
       validateOpenPort(this, port, sshPort, this._launcher.mastersRunTasks);
     validateCidrs(this, "cidrs", cidrs);
@@ -153,12 +151,6 @@ export class HostCluster extends Construct implements IMesosCluster {
     return this.#volumes.add(volumeName, props);
   }
 
-  #createVolumes({ forget = false }: HostClusterProps, first: TerraformData): HostVolumes {
-    const { clusterName, agents, ready } = this;
-    const { ssh } = this.#plan;
-    return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget });
-  }
-
   /**
    * A state may have an `instanceId` in another form in the trigger by which a host joins. So such a host keeps that trigger, and
    * joins again whenever it is set up again.
@@ -175,14 +167,11 @@ export class HostCluster extends Construct implements IMesosCluster {
     }
   }
 
-  #createRouters({ router, artifactMirror, forget = false }: HostClusterProps, join: Join): Routers {
-    const { clusterName, masters } = this;
-    const { ssh, agents } = this.#plan;
+  #createRouters({ router, artifactMirror }: HostClusterProps, join: Join): Routers {
+    const { agents } = this.#plan;
     const routers = new Routers(this, "Routers", {
-      clusterName,
-      ssh,
-      forget,
-      masters,
+      ...this.#plan,
+      masters: this.masters,
       join,
       options: router,
       isOnAws: false,
@@ -259,8 +248,8 @@ export class HostCluster extends Construct implements IMesosCluster {
     guard: MasterGuard,
     privateKey: TerraformData,
   ): ITerraformDependable[] {
-    const { masters, agents, ssh, weave } = this.#plan;
-    const { registryAuth, forget = false, gone = [] } = props;
+    const { masters, agents, ssh, weave, forget } = this.#plan;
+    const { registryAuth, gone = [] } = props;
     keepNameAndRange(this, props.clusterName, weave.ipRange);
     const dependsOn = [guard.passed];
     if (registryAuth !== undefined) {
@@ -311,11 +300,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     props: HostRemovalProps,
   ): TerraformData {
     const { masters, agents } = this.#plan;
-    const member = {
-      clusterName: this.clusterName,
-      master: masters.indexOf(host) + 1,
-      masterCount: masters.length,
-    };
+    const member = { ...this.#plan, master: masters.indexOf(host) + 1, masterCount: masters.length };
     const before = masters.length > 1 ? [leaveMajority(this, member)] : [];
     const place = agents.indexOf(host);
     const held = place < 0 ? [] : [holdAgentPlace(this, agentId(host.name, place), host, agentRemoval)];

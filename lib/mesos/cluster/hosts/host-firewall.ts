@@ -117,28 +117,27 @@ export function portsToOpen(
   router?: RouterOptions,
   published: readonly ClusterPort[] = [],
 ): string[] {
-  return [
+  const ofAll = [
     ...(isAlone ? [] : WEAVE_RULES).map(
-      (rule) => `${role}: ${portOf(rule)} from all hosts of the cluster: ${rule.why}`,
+      (rule) => `${portOf(rule)} from all hosts of the cluster: ${rule.why}`,
     ),
-    `${role}: all traffic from and to the interface weave: nodes and tasks talk to each other there`,
-    ...(role === "agents"
-      ? [
-          `${role}: forwarding from the interface weave, with its answers: tasks reach each other and other networks`,
-        ]
-      : []),
-    ...(role === "agents" ? open : []).map(({ port, cidrs, why }) => {
-      const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");
-      return `${role}: tcp ${port} from ${from}: ${why}`;
-    }),
-    ...(role === "agents" ? published : []).map(
-      ({ protocol, port, cidrs, why }) =>
-        `${role}: ${protocol} ${port} from ${cidrs.join(", ")}, which is forwarded to the interface weave (DNAT): ${why}`,
-    ),
-    ...(role === "agents" && router?.sharedAddress !== undefined
-      ? [`${role}: protocol ${VRRP} (VRRP) from all agents: they agree on who has the shared address`]
-      : []),
+    "all traffic from and to the interface weave: nodes and tasks talk to each other there",
   ];
+  const ofAgents = [
+    "forwarding from the interface weave, with its answers: tasks reach each other and other networks",
+    ...open.map(({ port, cidrs, why }) => {
+      const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");
+      return `tcp ${port} from ${from}: ${why}`;
+    }),
+    ...published.map(
+      ({ protocol, port, cidrs, why }) =>
+        `${protocol} ${port} from ${cidrs.join(", ")}, which is forwarded to the interface weave (DNAT): ${why}`,
+    ),
+    ...(router?.sharedAddress === undefined
+      ? []
+      : [`protocol ${VRRP} (VRRP) from all agents: they agree on who has the shared address`]),
+  ];
+  return [...ofAll, ...(role === "agents" ? ofAgents : [])].map((line) => `${role}: ${line}`);
 }
 
 /** Ports that a node needs for itself, as `tcp/5050`. */

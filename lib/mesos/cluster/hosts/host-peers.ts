@@ -2,16 +2,13 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { nodesOf } from "../../node/node-roles";
-import { onNode } from "../../ssh/connection";
-import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { onNode, remote } from "../../ssh/connection";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
+import { type HostPlan } from "./host-plan";
 
 /** Properties for `HostPeers`. */
-export interface HostPeersProps {
-  readonly masters: readonly PlannedHost[];
-  readonly agents: readonly PlannedHost[];
-  readonly ssh: ResolvedSshAccess;
+export interface HostPeersProps extends Pick<HostPlan, "masters" | "agents" | "ssh"> {
   /** Resources that exist once all masters have joined. */
   readonly joined: readonly ITerraformDependable[];
 }
@@ -37,7 +34,7 @@ export class HostPeers extends Construct {
       new NullResource(this, host.id, {
         triggers: { peers, instance_id: host.instanceId },
         dependsOn: [...joined],
-        provisioners: onNode(this, ssh, host.machine, [{ type: "remote-exec", inline: connect(peers) }]),
+        provisioners: onNode(this, ssh, host.machine, [remote(...connect(peers))]),
       });
     }
   }
@@ -46,7 +43,6 @@ export class HostPeers extends Construct {
 /** Commands that store the peers for the next boot, and connect a running router to them. */
 function connect(peers: string): string[] {
   return [
-    "set -eu",
     `sudo sed -i 's/^WEAVE_PEERS=.*/WEAVE_PEERS="${peers}"/' /etc/cdktf-mesos/node.env`,
     `if systemctl --quiet is-active weave.service; then sudo ${ROOT}/bin/node-weave connect ${peers}; fi`,
   ];

@@ -9,23 +9,27 @@ import {
   parseNetwork,
   subnetAt,
 } from "../../../contracts/ipv4";
-import { sha256 } from "../../../contracts/hash";
-import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKinds } from "../../../private/property-kinds";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { WeaveNetwork } from "../../../weave/weave-network";
 import { validateAgentResources } from "../common/agent-size";
 import { planRebootHours } from "../common/reboot-hours";
-import { validateSecret } from "../../../private/secret-check";
 import { nodesOf } from "../../node/node-roles";
 import { validateLogins } from "../../ssh/host-logins";
 import { nameOf } from "../../ssh/mesos-host";
-import { withOwnKey } from "../../ssh/own-key";
-import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../../ssh/ssh-access";
-import { validatePlainText } from "../../workloads/task-properties/text-checks";
+import {
+  type ResolvedSshAccess,
+  resolveSshAccess,
+  type SshAccess,
+  validateHost,
+  validateKeyFile,
+} from "../../ssh/ssh-access";
 import type { ClusterHost, PlannedHost } from "./cluster-host";
 import type { HostClusterProps } from "./host-cluster-props";
+import { shown, validateIdentifier } from "../../../private/value-checks";
+import { type ClusterBasics } from "../../ssh/on-destroy";
+import { validateNodeOptions, START_TIMEOUT_SEC } from "../common/join";
+import { sha256 } from "../../../contracts/hash";
 
 /** Largest packet of Weave that fits into the 1500 bytes of Ethernet and most lines to the internet. */
 export const HOST_MTU = 1376;
@@ -46,11 +50,10 @@ const KINDS = {
 const MASTER_PLACES = 16;
 
 /** The props of a cluster of hosts with defaults applied, and the values computed from them. */
-export interface HostPlan {
+export interface HostPlan extends ClusterBasics {
   readonly masters: readonly PlannedHost[];
   /** A host with both roles is the same object in both lists. */
   readonly agents: readonly PlannedHost[];
-  readonly ssh: ResolvedSshAccess;
   readonly weave: WeaveNetwork;
   /** The half of Weave's range from which tasks get their addresses. */
   readonly taskRange: string;
@@ -61,20 +64,12 @@ export interface HostPlan {
   readonly rebootHours?: string;
 }
 
-/**
- * Checks the props of a `HostCluster` and computes what follows from them.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
+/** Checks the props of a `HostCluster` and computes what follows from them. */
 export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   validateKinds(scope, props, KINDS);
   validateOwnerName(scope, "clusterName", props.clusterName);
   validateAgentResources(scope, props.agentResources);
-  validateSecret(scope, "clusterSecret", props.clusterSecret);
-  validateSecret(scope, "registryAuth", props.registryAuth);
-  validatePlainText(scope, "registryAuthVersion", props.registryAuthVersion ?? "");
-  const { startTimeoutSec = 900 } = props;
-  validateWholeNumber(scope, "startTimeoutSec", startTimeoutSec, [60, 86400]);
+  validateNodeOptions(scope, props);
   const weave = props.weave ?? new WeaveNetwork(scope, "Weave", { mtu: HOST_MTU });
   if (!weave.encrypted) {
     throw new ValidationError(
@@ -85,7 +80,10 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   const range = parseNetwork(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   const ssh = resolveSshAccess(scope, withOwnKey(scope, props.ssh), "ubuntu");
-  const masterOf = matchHosts(scope, props, ssh);
+  const masterOf = props.agents.map((agent) => masterIndexOf(scope, agent, props.masters, ssh));
+  const onlyAgents = props.agents.filter((_, index) => masterOf[index] === -1);
+  validateLogins(scope, { agents: props.agents }, ssh);
+  validateLogins(scope, { masters: props.masters, agents: onlyAgents }, ssh);
   validatePeers(scope, props.masters);
   validateGone(scope, props);
   validateSharedAddress(scope, props);
@@ -95,33 +93,22 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   );
   const agents = props.agents.map((host, index) => {
     const id = agentId(nameOf(host), index);
-    const master = masters[masterOf[index] as number];
-    return master ?? planned(host, id, addressAt(nodes, placeOf(id, nodes.size)));
+    return masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, placeOf(id, nodes.size)));
   });
   const all = nodesOf({ masters, agents });
   refuseSamePlace(scope, all);
   return {
+    clusterName: props.clusterName,
+    forget: props.forget ?? false,
     masters,
     agents,
     weave,
-    startTimeoutSec,
+    startTimeoutSec: props.startTimeoutSec ?? START_TIMEOUT_SEC,
     rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),
     ssh: { ...ssh, hosts: all.map(({ machine }) => machine), gone: props.gone },
   };
-}
-
-/** Checks that all hosts can be told apart, and returns the result of `masterIndexOf` for each agent. */
-function matchHosts(scope: Construct, props: HostClusterProps, ssh: ResolvedSshAccess): number[] {
-  const masterOf = props.agents.map((agent) => masterIndexOf(scope, agent, props.masters, ssh));
-  validateLogins(scope, { agents: props.agents }, ssh);
-  validateLogins(
-    scope,
-    { masters: props.masters, agents: props.agents.filter((_, index) => masterOf[index] === -1) },
-    ssh,
-  );
-  return masterOf;
 }
 
 /** Construct id of a host that is only an agent, by its name and its place in `agents`. */
@@ -182,7 +169,7 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
     if (Array.isArray(hosts) && hosts.every((one) => one?.host !== undefined)) continue;
     throw new ValidationError(
       scope,
-      `'${property}' must be a list like [{ host: "192.168.1.12" }], got ${JSON.stringify(hosts)}`,
+      `'${property}' must be a list like [{ host: "192.168.1.12" }], got ${shown(hosts)}`,
     );
   }
   if (![1, 3, 5].includes(masters.length)) {
@@ -199,12 +186,12 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
     for (const { host, address, instanceId } of hosts) {
       validateAddress(scope, `${property}.host`, host);
       if (address !== undefined) validateAddress(scope, `${property}.address`, address);
-      if (instanceId !== undefined) validateIdentifier(scope, `${property}.instanceId`, instanceId);
+      validateIdentifier(scope, `${property}.instanceId`, instanceId);
       const own = isKnown(host) ? parseNetwork(`${host}/32`) : undefined;
       if (own !== undefined && cidrContains(weave, own)) {
         throw new ValidationError(
           scope,
-          `'${property}' must name hosts outside of Weave's range, got ${JSON.stringify(host)}; ` +
+          `'${property}' must name hosts outside of Weave's range, got ${shown(host)}; ` +
             "choose another range: weaveRange in cdktf.json, or 'weave.ipRange' of the construct",
         );
       }
@@ -219,7 +206,7 @@ function validatePeers(scope: Construct, masters: readonly ClusterHost[]): void 
   if (twice === undefined) return;
   throw new ValidationError(
     scope,
-    `'masters.address' must differ for each master, got ${JSON.stringify(twice)} again; set it to the address at which the other hosts reach that master`,
+    `'masters.address' must differ for each master, got ${shown(twice)} again; set it to the address at which the other hosts reach that master`,
   );
 }
 
@@ -246,7 +233,7 @@ function validateSharedAddress(scope: Construct, { router, masters, agents }: Ho
     return;
   throw new ValidationError(
     scope,
-    `'router.sharedAddress' must be an address that no host has, got ${JSON.stringify(shared)}; choose a free one in the agents' network`,
+    `'router.sharedAddress' must be an address that no host has, got ${shown(shared)}; choose a free one in the agents' network`,
   );
 }
 
@@ -258,7 +245,7 @@ function validateAddress(scope: Construct, property: string, text: string): void
   if (isWrongAddress || text.includes(":")) {
     throw new ValidationError(
       scope,
-      `'${property}' must be an IPv4 address or a host name, without a port, got ${JSON.stringify(text)}`,
+      `'${property}' must be an IPv4 address or a host name, without a port, got ${shown(text)}`,
     );
   }
 }
@@ -276,4 +263,19 @@ function refuseSamePlace(scope: Construct, hosts: readonly PlannedHost[]): void 
     }
     owners.set(nodeAddress, host);
   }
+}
+
+const VARIABLE = "CDKTF_MESOS_SSH_KEY";
+
+/**
+ * The access with the key that this computer names, if it names one.
+ *
+ * @throws ValidationError when Terraform would not find a key by that path
+ */
+function withOwnKey(scope: Construct, access: SshAccess): SshAccess {
+  // eslint-disable-next-line no-restricted-properties -- colleagues share the program, but not their keys
+  const privateKeyFile = process.env[VARIABLE];
+  if (!privateKeyFile) return access;
+  validateKeyFile(scope, VARIABLE, privateKeyFile);
+  return { ...access, privateKeyFile };
 }

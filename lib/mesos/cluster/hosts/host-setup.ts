@@ -1,22 +1,16 @@
 import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { dependable, Fn, type ITerraformDependable, type TerraformAsset, TerraformLocal } from "cdktf";
+import { dependable, Fn, type ITerraformDependable, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { type SavedArtifact, uploadArtifacts } from "../common/artifact-upload";
 import { keepRoles } from "../live-cluster-rules/kept-roles";
 import type { NodeRole } from "../../node/node-roles";
-import {
-  emptyFolder,
-  type NodeStep,
-  onNode,
-  type SharedStep,
-  uploadDirectory,
-  UPLOADS,
-} from "../../ssh/connection";
+import { emptyFolder, type NodeStep, onNode, remote, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
+import { childOf } from "../../../private/shared-children";
 
 /** Properties for `HostSetup`. */
 export interface HostSetupProps {
@@ -96,34 +90,34 @@ export class HostSetup extends Construct {
     const { files, settings, saved = [], routerPorts = "" } = this.props;
     const env = `"$HOME/${UPLOAD}.env"`;
     return [
-      uploadArchive(files),
+      {
+        type: "shared",
+        before: emptyFolder(UPLOAD),
+        files: [{ source: files, destination: `${UPLOAD}.files` }],
+      },
       { type: "file", content: settings, destination: `${UPLOAD}.env` },
       ...uploadArtifacts(saved, `${UPLOAD}${ROOT}/saved`),
-      {
-        type: "remote-exec",
-        inline: [
-          "set -eu",
-          ...UNPACK,
-          `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
-          `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
-        ],
-      },
+      remote(
+        ...UNPACK,
+        `bash ${UPLOAD}${ROOT}/bin/check-host ${env} ${routerPorts}`,
+        `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${UPLOAD}.files" ${env}`,
+      ),
     ];
   }
 
   /** Only a host with a name can get another address and stay the same node. */
   private followMoves(cluster: Construct, node: NullResource): NullResource {
     const { host, ssh, clusterName } = this.props;
-    const files =
-      (cluster.node.tryFindChild("Host_Files") as TerraformAsset | undefined) ??
-      scriptDirectory(cluster, "Host_Files", join(__dirname, "node"));
+    const files = childOf(cluster, "Host_Files", (id) =>
+      scriptDirectory(cluster, id, join(__dirname, "node")),
+    );
     const follow = `sudo bash ${UPLOAD}/bin/follow-move ${host.name} ${clusterName} ${host.nodeAddress}`;
     return new NullResource(this, "Address", {
       triggers: { host: host.host, address: host.address, port: `${host.machine.port ?? ""}` },
       dependsOn: [node],
       provisioners: onNode(this, ssh, host.machine, [
         uploadDirectory(files.path, UPLOAD),
-        { type: "remote-exec", inline: ["set -eu", `trap 'rm -r ${UPLOAD}' EXIT`, follow] },
+        remote(`trap 'rm -r ${UPLOAD}' EXIT`, follow),
       ]),
     });
   }
@@ -148,14 +142,6 @@ const UNPACK = [
   `trap 'rm -r ${UPLOAD} ${UPLOAD}.*' EXIT`,
   `base64 -d ${UPLOAD}.files | tar -xz -C ${UPLOAD}`,
 ];
-
-function uploadArchive(source: string): SharedStep {
-  return {
-    type: "shared",
-    before: emptyFolder(UPLOAD),
-    files: [{ source, destination: `${UPLOAD}.files` }],
-  };
-}
 
 /** Command that writes a Terraform value without secrets to a file. An address may be marked as sensitive, which would hide the script's output. */
 function write(reference: string, file: string): string {

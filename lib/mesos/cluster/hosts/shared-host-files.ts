@@ -1,12 +1,12 @@
 import { Lazy, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import type { MachineFile } from "../../../machine/cloud-config";
-import { sha256 } from "../../../contracts/hash";
 import { archiveOf, nodeFiles } from "../../node/node-files";
 import { idOfRoles, type NodeRole } from "../../node/node-roles";
 import type { Role } from "../../../contracts/ports";
-import { FilesAsset } from "../../workloads/task-definitions/files-asset";
-import { sourceUrlsFile } from "./source-urls";
+import { archiveAsset } from "../../workloads/task-definitions/files-asset";
+import { type ArtifactRoute } from "../../../machine/artifact-route";
+import { parseImageName, repositoryUrl } from "../../../contracts/image-name";
 
 /** The files of a host, the path of their archive, and a reference to the rules of its firewall. */
 export interface HostFiles {
@@ -39,12 +39,41 @@ export class SharedHostFiles {
     const id = idOfRoles(roles);
     const files = [...nodeFiles(roles, "host"), this.artifacts, sourceUrlsFile(this.artifacts)];
     const produce = () => this.rulesOf(roles.map((role) => `${role}s` as const));
-    const archive = archiveOf(files);
-    const packed = { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") };
     return {
       files,
-      archive: new FilesAsset(this.cluster, `${id}Files`, packed).path,
+      archive: archiveAsset(this.cluster, `${id}Files`, archiveOf(files)).path,
       rules: new TerraformLocal(this.cluster, `${id}Rules`, Lazy.stringValue({ produce })).asString,
     };
+  }
+}
+
+/**
+ * The file from which `check-host` learns which URLs to try, as a new host has no jq to read the routes. Each line has the name of an
+ * artifact and its URLs. An artifact is left out if one of its sources has no URL.
+ *
+ * @param artifacts the file with the routes
+ */
+export function sourceUrlsFile(artifacts: MachineFile): MachineFile {
+  const all = JSON.parse(artifacts.content) as Record<string, ArtifactRoute[]>;
+  const lines = Object.entries(all)
+    .filter(([, routes]) => routes.length > 0 && routes.every((route) => urlsOf(route).length > 0))
+    .map(([name, routes]) => `${[name, ...new Set(routes.flatMap(urlsOf))].join(" ")}\n`);
+  return { path: "/opt/cdktf-mesos/lib/source-urls", mode: "0644", content: lines.join("") };
+}
+
+function urlsOf(route: ArtifactRoute): string[] {
+  switch (route.kind) {
+    case "download":
+      return [route.url];
+    case "image":
+      return [new URL("/v2/", repositoryUrl(parseImageName(route.image))).href];
+    case "apt":
+      // Newer systems fall back to the package for Ubuntu 24.04.
+      return (route.codename ? [route.codename] : ["@CODENAME@", "noble"]).flatMap((codename) => {
+        const root = route.url.endsWith("/") ? route.url : `${route.url}/${codename}/`;
+        return ["InRelease", "Release"].map((index) => `${root}dists/${codename}/${index}`);
+      });
+    default:
+      return [];
   }
 }

@@ -4,12 +4,10 @@ import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
 import { refuseErroredState } from "../../../private/errored-state";
 import { hideFromGit } from "../../../private/hide-from-git";
-import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
 import type { TerraformData } from "../../../private/terraform-data";
 import type { MachineSize } from "../../../machine/instance-type";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { Launcher } from "../../workloads/deployment/launcher";
@@ -18,9 +16,15 @@ import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
 import { type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import { validateFlag } from "../../workloads/task-properties/flag-check";
 import { Protection } from "../../workloads/task-properties/protection-options";
 import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
+import {
+  shown,
+  validateFlag,
+  validateForm,
+  validateIdentifier,
+  validateWholeNumber,
+} from "../../../private/value-checks";
 
 /** Attributes of an existing Mesos cluster, for `MesosCluster.fromAttributes`. */
 export interface MesosClusterAttributes extends LauncherOptions {
@@ -166,7 +170,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   public addVolume(volumeName: string): never {
     throw new ValidationError(
       this,
-      `an imported cluster holds no volumes of its own, got ${JSON.stringify(volumeName)}; ` +
+      `an imported cluster holds no volumes of its own, got ${shown(volumeName)}; ` +
         "add it in the stack that creates the cluster, and refer to it here with Volume.fromId",
     );
   }
@@ -191,7 +195,9 @@ function validateAttributes(scope: Construct, attributes: MesosClusterAttributes
   validateMasters(scope, attributes.masters);
   // first, because the next error shows the URL
   refusePassword(scope, attributes.masterUrl);
-  validateMasterUrl(scope, attributes.masterUrl);
+  const rule =
+    'a value for the option --master of mesos-execute, like "zk://10.0.0.4:2181/mesos" or "10.0.0.4:5050"';
+  validateForm(scope, "masterUrl", attributes.masterUrl, MASTER_URL, rule);
   validateOwnerName(scope, "clusterName", attributes.clusterName);
   const { agentCount, agentResources } = attributes;
   if (agentCount !== undefined) validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
@@ -200,7 +206,7 @@ function validateAttributes(scope: Construct, attributes: MesosClusterAttributes
   validateFlag(scope, "plainMesos", attributes.plainMesos ?? false);
   const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
   if (masterType !== undefined) validateInstanceType(scope, "masterType", masterType);
-  if (masterRoleArn !== undefined) validateIdentifier(scope, "masterRoleArn", masterRoleArn);
+  validateIdentifier(scope, "masterRoleArn", masterRoleArn);
   if (!Token.isUnresolved(agentRoleArns)) {
     for (const roleArn of agentRoleArns) validateIdentifier(scope, "agentRoleArns", roleArn);
   }
@@ -210,7 +216,7 @@ function validateMasters(scope: Construct, masters: MesosHost[]): void {
   if (masters.length === 0) throw new ValidationError(scope, "'masters' must name at least one host, got []");
   for (const { host, instanceId } of masters) {
     validateHost(scope, "masters.host", host);
-    if (instanceId !== undefined) validateIdentifier(scope, "masters.instanceId", instanceId);
+    validateIdentifier(scope, "masters.instanceId", instanceId);
   }
 }
 
@@ -222,16 +228,6 @@ function validateMasters(scope: Construct, masters: MesosHost[]): void {
  */
 const MASTER_URL =
   /^(?:zk:\/\/(?:[!-~]*@)?[^/,@\s]+:\d+(?:,[^/,@\s]+:\d+)*\/[!-~]+|file:\/\/[!-~]+|(?!\w+:\/\/)[!-~]+)$/;
-
-function validateMasterUrl(scope: Construct, url: string): void {
-  if (!Token.isUnresolved(url) && !MASTER_URL.test(url)) {
-    throw new ValidationError(
-      scope,
-      `'masterUrl' must be a value for the option --master of mesos-execute, like "zk://10.0.0.4:2181/mesos" or ` +
-        `"10.0.0.4:5050", got ${JSON.stringify(url)}`,
-    );
-  }
-}
 
 function refusePassword(scope: Construct, url: string): void {
   if (!/^zk:\/\/[^/@]*:[^/@]*@/.test(url)) return;

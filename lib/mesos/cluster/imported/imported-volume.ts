@@ -1,4 +1,3 @@
-import { Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { isOwnerName } from "../../../private/owner-name";
@@ -6,6 +5,7 @@ import { validateKind } from "../../../private/property-kinds";
 import { ImportedCluster } from "./imported-cluster";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { type IVolume, PlacedVolume } from "../../workloads/volumes/volume";
+import { shown } from "../../../private/value-checks";
 
 /** Refers to volumes of other stacks. To create a volume, call `addVolume` of a cluster. */
 // eslint-disable-next-line @typescript-eslint/no-extraneous-class -- jsii has no functions outside classes
@@ -44,10 +44,9 @@ function partsOf(cluster: IMesosCluster, volumeId: string): [name: string, host:
   validateKind(cluster, "volumeId", volumeId, { kind: "text", isRequired: true });
   const [, name, host] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
   if (name === undefined || host === undefined || !isOwnerName(name)) {
-    const got = Token.isUnresolved(volumeId) ? "a token" : JSON.stringify(volumeId);
     throw new ValidationError(
       cluster,
-      `'volumeId' must be that of a volume, like "notes-data@agent-1", and known at synth, got ${got}`,
+      `'volumeId' must be that of a volume, like "notes-data@agent-1", and known at synth, got ${shown(volumeId)}`,
     );
   }
   return [name, host];

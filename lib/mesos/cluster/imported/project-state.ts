@@ -5,6 +5,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { Block, SynthesizedStack } from "./synthesized-project";
+import { validateLiteral } from "../../../private/value-checks";
 
 const DEFAULT = "default";
 
@@ -87,13 +88,9 @@ function withoutCredentials(config: unknown): unknown {
  * @throws ValidationError if the name is not valid, or there is none although the stack uses workspaces
  */
 export function workspaceOf(scope: Construct, stack: SynthesizedStack, given?: string): string {
-  if (given !== undefined) {
-    if (/^\w[\w.-]{0,89}$/.test(given)) return given;
-    throw new ValidationError(
-      scope,
-      `'workspace' must be at most 90 letters, digits, dots, hyphens and underscores, got ${JSON.stringify(given)}`,
-    );
-  }
+  const rule = "at most 90 letters, digits, dots, hyphens and underscores";
+  validateLiteral(scope, "workspace", given, /^\w[\w.-]{0,89}$/, rule);
+  if (given !== undefined) return given;
   const file = join(stack.folder, ".terraform", "environment");
   const selected = existsSync(file) ? readFileSync(file, "utf8").trim() : DEFAULT;
   const only = (stack.template.terraform?.cloud?.workspaces as Block | undefined)?.name;

@@ -1,9 +1,8 @@
 import { DataAwsCallerIdentity } from "@cdktf/provider-aws/lib/data-aws-caller-identity";
 import { NetworkInterface as AwsNetworkInterface } from "@cdktf/provider-aws/lib/network-interface";
-import type { TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
 import { chosenProvider } from "../../../private/aws-provider";
-import { keepAttribute } from "../../../private/kept-value";
+import { addCheck, keepAttribute } from "../../../private/kept-value";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 
@@ -24,7 +23,7 @@ export function keepClusterAccount(cluster: Construct, record: TerraformData): v
   if (chosenProvider(cluster) === undefined) {
     const fix = "Put it back; you can also pass the stack's default AwsProvider.";
     const refusal = `${path}: the cluster was deployed with 'provider', and without it could end up in another AWS account. ${fix}`;
-    return ensure(record, "!can(self.input.account)", refusal);
+    return addCheck(record, "postcondition", "!can(self.input.account)", refusal);
   }
   const identity = new DataAwsCallerIdentity(cluster, "Kept-Account");
   const account = `data.aws_caller_identity.${identity.friendlyUniqueId}.account_id`;
@@ -36,19 +35,12 @@ export function keepClusterAccount(cluster: Construct, record: TerraformData): v
   record.addOverride("input.account", identity.accountId);
   first.tags = { ...first.tagsInput, [ACCOUNT_TAG]: identity.accountId };
   keepAttribute(first, tag, "");
-  ensure(
+  addCheck(
     first,
+    "postcondition",
     `try(${address}.input.account == ${account}, !can(self.${tag}))`,
     `${path}: 'provider' is for the AWS account \${${account}}, but the deployed cluster is not there. A deploy would leave it ` +
       "running, and create a second one. Use an AwsProvider and credentials for the cluster's account. If the network interface of " +
       `its first master no longer exists in any account, run this in the stack's folder:\n  terraform state rm ${address}`,
   );
-}
-
-function ensure(resource: TerraformResource, condition: string, errorMessage: string): void {
-  const { postcondition = [] } = resource.lifecycle ?? {};
-  resource.lifecycle = {
-    ...resource.lifecycle,
-    postcondition: [...postcondition, { condition: `\${${condition}}`, errorMessage }],
-  };
 }

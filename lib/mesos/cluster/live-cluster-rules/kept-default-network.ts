@@ -1,5 +1,5 @@
 import type { IConstruct } from "constructs";
-import { keepAttribute } from "../../../private/kept-value";
+import { addCheck, keepAttribute } from "../../../private/kept-value";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 
@@ -24,14 +24,8 @@ export function keepDefaultNetwork(cluster: IConstruct, record: TerraformData, g
   const fix = isDefault
     ? "it was deployed with 'network', so put that property back"
     : `it was deployed in its default network, so remove 'network', or declare the Network beside the cluster with the id "${id}"`;
-  const check = {
-    condition: `\${${isDefault ? "" : "!"}can(self.input.default_network)}`,
-    errorMessage: terraformLiteral(
-      `${cluster.node.path}: a live cluster cannot move to another network; ${fix}.`,
-    ),
-  };
-  record.lifecycle = {
-    ...record.lifecycle,
-    postcondition: [...(record.lifecycle?.postcondition ?? []), check],
-  };
+  const message = terraformLiteral(
+    `${cluster.node.path}: a live cluster cannot move to another network; ${fix}.`,
+  );
+  addCheck(record, "postcondition", `${isDefault ? "" : "!"}can(self.input.default_network)`, message);
 }

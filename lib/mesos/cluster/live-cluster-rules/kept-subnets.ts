@@ -5,6 +5,7 @@ import type { Machine } from "../../../machine/machine";
 import type { INetwork } from "../../../network/i-network";
 import { Network } from "../../../network/network";
 import { TerraformData } from "../../../private/terraform-data";
+import { addCheck } from "../../../private/kept-value";
 
 /**
  * Stops a plan that would remove a subnet while agents are in it, which stay there until they are renewed. AWS would keep the
@@ -31,16 +32,8 @@ export function keepSubnets(scope: Construct, network: INetwork, machines: reado
     `\${[for machine in [${places.join(", ")}] : machine.name if ${isLeft}]}`,
   );
   const names = `local.${left.friendlyUniqueId}`;
-  new TerraformData(check, "Check", {
-    lifecycle: {
-      precondition: [
-        {
-          condition: `\${length(${names}) == 0}`,
-          errorMessage:
-            `${network.node.path}: these agents are in subnets that the network no longer has: \${join(", ", ${names})}. ` +
-            "Move them first, one after another: npx cdktf-mesos renew. Or undo the change of 'zones' or 'privateSubnets'.",
-        },
-      ],
-    },
-  });
+  const errorMessage =
+    `${network.node.path}: these agents are in subnets that the network no longer has: \${join(", ", ${names})}. ` +
+    "Move them first, one after another: npx cdktf-mesos renew. Or undo the change of 'zones' or 'privateSubnets'.";
+  addCheck(new TerraformData(check, "Check", {}), "precondition", `length(${names}) == 0`, errorMessage);
 }

@@ -1,11 +1,12 @@
 import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-network-interfaces";
-import { dependable, type Precondition, TerraformStack, TerraformVariable } from "cdktf";
+import { dependable, type Precondition } from "cdktf";
 import { Construct } from "constructs";
 import { CLUSTER_TAG } from "../../../contracts/aws-tags";
 import { GROWING_CLUSTER } from "../../../contracts/terraform-names";
 import { keepAttribute } from "../../../private/kept-value";
 import { TerraformData } from "../../../private/terraform-data";
 import { plural } from "../../../contracts/plural";
+import { stackVariable, OPTIONAL_TEXT } from "../../../private/shared-children";
 
 /** Properties for `MasterCount`. */
 export interface MasterCountProps {
@@ -126,14 +127,7 @@ export class MasterCount extends Construct {
 
 /** Expression that is true in the plans of `add-masters` for a cluster. All clusters of a stack share the variable. */
 function growing(scope: Construct, clusterName: string): string {
-  const stack = TerraformStack.of(scope);
-  if (stack.node.tryFindChild(GROWING_CLUSTER) === undefined) {
-    new TerraformVariable(stack, GROWING_CLUSTER, {
-      type: "string",
-      default: "",
-      nullable: false,
-      description: "Set by cdktf-mesos add-masters, for the cluster whose masters it takes care of",
-    }).overrideLogicalId(GROWING_CLUSTER);
-  }
+  const description = "Set by cdktf-mesos add-masters, for the cluster whose masters it takes care of";
+  stackVariable(scope, GROWING_CLUSTER, { ...OPTIONAL_TEXT, description });
   return `var.${GROWING_CLUSTER} == "${clusterName}"`;
 }

@@ -2,6 +2,7 @@ import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-netwo
 import type { Construct } from "constructs";
 import { CLUSTER_TAG } from "../../../contracts/aws-tags";
 import type { TerraformData } from "../../../private/terraform-data";
+import { addCheck, ignoreChanges } from "../../../private/kept-value";
 
 /** Terraform expression for the network interfaces of the first masters of all clusters with a name that run in the region. */
 export function namesakes(scope: Construct, id: string, clusterName: string): string {
@@ -31,9 +32,6 @@ export function refuseSameName(cluster: Construct, clusterName: string, first: T
     "is not in this Terraform state, so a deploy would create a second one. If it is yours, deploy where its state is, or keep the " +
     `state in a backend such as S3. If its state is lost, delete what has the tag ${CLUSTER_TAG} = ${clusterName} in AWS. For ` +
     "another cluster, set another 'clusterName', or 'allowSameName'.";
-  first.lifecycle = {
-    ...first.lifecycle,
-    ignoreChanges: ["input"],
-    postcondition: [{ condition: "${self.input == null}", errorMessage }],
-  };
+  ignoreChanges(first, "input");
+  addCheck(first, "postcondition", "self.input == null", errorMessage);
 }

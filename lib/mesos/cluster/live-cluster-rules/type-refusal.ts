@@ -31,30 +31,6 @@ export function agentTypeRefusal({ path, type, address, group }: TypedGroup): st
   );
 }
 
-/** Error for a plan that would change the type of several masters at once. */
-export function masterTypeRefusal({ path, type, address }: TypedGroup): string {
-  return (
-    `${difference(path, "masterType", type)} All masters would stop at once, and every service with them. ` +
-    `${keep("masterType")} ${oneByOne("masters", address)}`
-  );
-}
-
-/** Error for a plan in which the default type would replace the one a single master has. */
-export function defaultTypeRefusal({ path, type }: Omit<TypedGroup, "address">): string {
-  return (
-    `${path}: 'masterType' is not set, and its default "${type}" would replace the "${DEPLOYED}" of the live master. ` +
-    `${keep("masterType")} To change it, set the type you want; the master then restarts, and every service with it.`
-  );
-}
-
-function offerRefusal({ path, type }: Omit<TypedGroup, "address">): string {
-  return (
-    `${path}: 'masterType' is "${type}", but the live master has the type "${DEPLOYED}", and would keep offering tasks the CPUs and ` +
-    `memory of that type. ${keep("masterType")} To change it, replace the master. It keeps its volumes and its address, and all ` +
-    "services are down meanwhile:\n  npx cdktf-mesos renew --accept"
-  );
-}
-
 /**
  * Errors for plans that would change the type of the masters. A single master that runs no tasks may get another type, if the user has set it.
  *
@@ -62,14 +38,24 @@ function offerRefusal({ path, type }: Omit<TypedGroup, "address">): string {
  * @returns what makes the error, by the Terraform address of the first master; nothing if the type may change
  */
 export function refusalOfMasters(
-  group: Omit<TypedGroup, "address">,
+  { path, type }: Omit<TypedGroup, "address">,
   masters: number,
   isDefault: boolean,
   runTasks = false,
 ): ((address: string) => string) | undefined {
-  if (masters > 1) return (address) => masterTypeRefusal({ ...group, address });
-  if (runTasks) return () => offerRefusal(group);
-  return isDefault ? () => defaultTypeRefusal(group) : undefined;
+  if (masters > 1)
+    return (address) =>
+      `${difference(path, "masterType", type)} All masters would stop at once, and every service with them. ` +
+      `${keep("masterType")} ${oneByOne("masters", address)}`;
+  if (runTasks)
+    return () =>
+      `${path}: 'masterType' is "${type}", but the live master has the type "${DEPLOYED}", and would keep offering tasks the CPUs and ` +
+      `memory of that type. ${keep("masterType")} To change it, replace the master. It keeps its volumes and its address, and all ` +
+      "services are down meanwhile:\n  npx cdktf-mesos renew --accept";
+  if (!isDefault) return undefined;
+  return () =>
+    `${path}: 'masterType' is not set, and its default "${type}" would replace the "${DEPLOYED}" of the live master. ` +
+    `${keep("masterType")} To change it, set the type you want; the master then restarts, and every service with it.`;
 }
 
 function oneByOne(machines: string, address: string): string {

@@ -1,5 +1,3 @@
-import { TerraformElement } from "cdktf";
-import type { Construct } from "constructs";
 import { MASTER_PORTS } from "../../../contracts/ports";
 import type { ClusterSummary } from "../../../contracts/summary-format";
 import type { AgentPool } from "../placement/agent-pool";
@@ -47,24 +45,4 @@ export function clusterSummary(
       }),
     })),
   };
-}
-
-/**
- * Comment in the synthesized stack with the summary of a cluster, by the path of its construct. Terraform ignores it, and
- * `cdktf-mesos-tools draw` and `reach` read it.
- */
-export class SummaryComment extends TerraformElement {
-  /** @param summary called once all tasks are declared */
-  constructor(
-    scope: Construct,
-    id: string,
-    private readonly cluster: string,
-    private readonly summary: () => ClusterSummary,
-  ) {
-    super(scope, id);
-  }
-
-  public override toTerraform(): object {
-    return { "//": { mesos: { [this.cluster]: this.summary() } } };
-  }
 }

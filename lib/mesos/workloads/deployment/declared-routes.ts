@@ -1,4 +1,4 @@
-import { Annotations, Aspects, type ITerraformDependable, Token } from "cdktf";
+import { type ITerraformDependable, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { ROUTER_PORTS } from "../../../contracts/ports";
@@ -9,6 +9,7 @@ import type { TaskSettings } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
 import { directPortWarnings, webPortProblems } from "./direct-ports";
 import type { Routers } from "../../access/routes/routers";
+import { warnAtSynth } from "../../../private/synth-output";
 
 /** A route, and the task that declares it. */
 interface Declared {
@@ -46,7 +47,7 @@ export class DeclaredRoutes {
         ...(routers ? webPortProblems(routers, [...this.routes.values()][0]?.taskName) : []),
       ],
     });
-    Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warn(cluster) });
+    if (routers) warnAtSynth(cluster, () => directPortWarnings(routers));
   }
 
   /**
@@ -121,11 +122,6 @@ export class DeclaredRoutes {
     }
     this.routes.set(title, declared);
     this.hosts.set(host, first);
-  }
-
-  private warn(cluster: IConstruct): void {
-    for (const text of this.routers ? directPortWarnings(this.routers) : [])
-      Annotations.of(cluster).addWarning(text);
   }
 
   private exposedPasswords(): string[] {

@@ -1,4 +1,3 @@
-import { Annotations, Aspects } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { AgentPool } from "../placement/agent-pool";
@@ -11,18 +10,23 @@ import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { unplacedWarning } from "../placement/first-fit";
 import { requireGroup } from "../placement/groups";
-import { VolumeUsers } from "../task-definitions/volume-users";
+import { type IVolume } from "../volumes/volume";
+import { type Sharers } from "../../../contracts/definition-format";
+import { warnAtSynth } from "../../../private/synth-output";
+
+interface Declared {
+  readonly path: string;
+  readonly spec: TaskSettings;
+  /** Only a job has this. */
+  readonly runsOnDeploy?: boolean;
+}
 
 /** The tasks of a cluster, and the checks that can be made only when all of them are known. */
 export class DeclaredTasks {
   /** The tasks and jobs that mount each volume. */
   public readonly volumeUsers = new VolumeUsers();
-  private readonly tasks: { readonly path: string; readonly spec: TaskSettings }[] = [];
-  private readonly jobs: {
-    readonly path: string;
-    readonly spec: TaskSettings;
-    readonly runsOnDeploy: boolean;
-  }[] = [];
+  private readonly tasks: Declared[] = [];
+  private readonly jobs: Declared[] = [];
   private readonly names = new Set<string>();
 
   constructor(
@@ -31,22 +35,12 @@ export class DeclaredTasks {
     private readonly masterType?: string,
   ) {
     cluster.node.addValidation({ validate: () => this.problems() });
-    Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warn() });
+    warnAtSynth(cluster, () => this.warnings());
   }
 
   /** @throws ValidationError when the name is taken */
-  public add(scope: IConstruct, spec: TaskSettings): void {
-    this.claim(scope, spec, "taskName");
-    this.tasks.push({ path: scope.node.path, spec });
-  }
-
-  /** @throws ValidationError when the name is taken */
-  public addJob(scope: IConstruct, spec: TaskSettings, runsOnDeploy: boolean): void {
-    this.claim(scope, spec, "jobName");
-    this.jobs.push({ path: scope.node.path, spec, runsOnDeploy });
-  }
-
-  private claim(scope: IConstruct, spec: TaskSettings, property: string): void {
+  public add(scope: IConstruct, spec: TaskSettings, runsOnDeploy?: boolean): void {
+    const [list, property] = runsOnDeploy === undefined ? [this.tasks, "taskName"] : [this.jobs, "jobName"];
     if (this.names.has(spec.taskName)) {
       throw new ValidationError(
         scope,
@@ -56,6 +50,7 @@ export class DeclaredTasks {
     requireGroup(scope, this.agents, spec.agentGroup);
     this.volumeUsers.add(spec);
     this.names.add(spec.taskName);
+    list.push({ path: scope.node.path, spec, runsOnDeploy });
   }
 
   /** The services declared so far. */
@@ -89,14 +84,9 @@ export class DeclaredTasks {
     ];
   }
 
-  private warn(): void {
+  private warnings(): (string | undefined)[] {
     const tasks = this.specs.reduce((sum, { replicas }) => sum + replicas, this.jobs.length);
-    const warnings = [
-      masterLoadWarning(tasks, this.masterType),
-      unplacedWarning(this.agents, this.demands()),
-    ];
-    for (const warning of warnings)
-      if (warning !== undefined) Annotations.of(this.cluster).addWarning(warning);
+    return [masterLoadWarning(tasks, this.masterType), unplacedWarning(this.agents, this.demands())];
   }
 
   private demands(tasks = this.tasks): Demand[] {
@@ -107,5 +97,24 @@ export class DeclaredTasks {
       startsFirst: spec.updateStrategy === UpdateStrategy.START_FIRST,
       agent: spec.volumes[0]?.volume._place.host,
     }));
+  }
+}
+
+/** The tasks and jobs of one stack that mount each volume. Only these may use it at the same time. */
+class VolumeUsers {
+  private readonly names = new Map<IVolume, Set<string>>();
+
+  /** Registers the mounts of a task. */
+  public add({ taskName, volumes }: TaskSettings): void {
+    for (const { volume } of volumes)
+      this.names.set(volume, (this.names.get(volume) ?? new Set()).add(taskName));
+  }
+
+  /** The others that mount the volumes of a task, in an order that does not depend on the code; undefined if there are none. */
+  public sharersOf(taskName: string): Sharers | undefined {
+    const shared = [...this.names]
+      .filter(([, names]) => names.has(taskName) && names.size > 1)
+      .map(([{ _place }, names]) => [_place.resource, [...names].filter((one) => one !== taskName).sort()]);
+    return shared.length === 0 ? undefined : (Object.fromEntries(shared.sort()) as Sharers);
   }
 }

@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { dependable, type ITerraformDependable } from "cdktf";
+import { type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { FOLDER_REGISTRY, type ImageBuild } from "../../../contracts/image-build";
 import { ValidationError } from "../../../errors";
@@ -12,6 +12,7 @@ import type { ImageFolder } from "../images/task-image";
 import { plainMesosRefusal } from "../task-properties/plain-mesos";
 import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";
 import { localStep } from "../../ssh/step";
+import { Preparations } from "./preparations";
 
 /** An image, and the resource that builds it and uploads it to the cluster. */
 export interface DeployedImage {
@@ -20,15 +21,10 @@ export interface DeployedImage {
   readonly resource: ITerraformDependable;
   readonly plan: ImagePlan;
   readonly build: ImageBuild;
-  readonly users: ImageUsers;
+  /** The resources that install it in services. */
+  readonly services: Preparations;
   /** Names of the services and jobs that run it. */
   readonly tasks: string[];
-}
-
-/** The resources that install an image in services, and in jobs that do not run in a deploy. */
-export interface ImageUsers {
-  readonly services: NullResource[];
-  readonly jobs: NullResource[];
 }
 
 /** The part of a `Launcher` that images need. */
@@ -101,12 +97,10 @@ export class FolderImages extends Construct {
    * Orders the resources that install one of these images. A job that runs later gets a version only after the services have, so a version
    * that they refuse does not run at night.
    */
-  public order(image: string, resource: NullResource, kind: keyof ImageUsers): void {
-    const users = this.find(image)?.users;
-    if (users === undefined) return;
-    users[kind].push(resource);
-    const [jobs, services] = kind === "jobs" ? [[resource], users.services] : [users.jobs, [resource]];
-    for (const job of jobs) job.dependsOn = [...(job.dependsOn ?? []), ...services.map(dependable)];
+  public order(image: string, resource: NullResource, kind: "services" | "jobs"): void {
+    const services = this.find(image)?.services;
+    if (kind === "jobs") services?.hold(resource);
+    else services?.add(resource);
   }
 
   /** The builds of all images. */
@@ -126,10 +120,7 @@ export class FolderImages extends Construct {
     const ecr =
       plan.store === ImageStore.MASTERS
         ? undefined
-        : new ImageRepository(scope, "Repository", {
-            clusterName: launcher.clusterName,
-            imageName: plan.name,
-          }).stepInput;
+        : new ImageRepository(scope, "Repository", launcher.clusterName, plan.name).stepInput;
     const image = `${ecr?.url ?? `${FOLDER_REGISTRY}/${plan.name}`}:${plan.tag}`;
     const resource = new NullResource(scope, "Resource", {
       triggers: { image, ...launcherTriggers(launcher) },
@@ -138,6 +129,6 @@ export class FolderImages extends Construct {
     });
     const tasks: string[] = [];
     withMetadata(resource, () => ({ image: { build, tasks } }));
-    return { image, resource, plan, tasks, build, users: { services: [], jobs: [] } };
+    return { image, resource, plan, tasks, build, services: new Preparations() };
   }
 }

@@ -1,10 +1,12 @@
 /** Stops the plan for a cluster in another format, with any backend. `cli/migration` is the way through. */
-import { TerraformStack, TerraformVariable } from "cdktf";
+import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { FORMAT, MIGRATION_VARIABLE, type MigrationPhase, OLD_FORMAT_ERROR } from "../../../contracts/format";
 import { markNewCluster } from "../../../private/new-cluster-mark";
 import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
+import { addCheck } from "../../../private/kept-value";
+import { stackVariable, OPTIONAL_TEXT } from "../../../private/shared-children";
 
 /** States refer to it, so it must never change. */
 const GATE_PROVIDER = "needs_a_newer_cdktf_mesos_and_this_cluster";
@@ -15,25 +17,17 @@ const GATE_PROVIDER = "needs_a_newer_cdktf_mesos_and_this_cluster";
  * @param oldest a resource without triggers that the stack has in every format
  */
 export function formatGate(scope: Construct, clusterName: string, oldest: TerraformData): TerraformData {
-  const isIn = migrationPhase(TerraformStack.of(scope));
+  const isIn = migrationPhase(scope);
   const gate = new TerraformData(scope, "Format", {
     input: `\${${markNewCluster(oldest).isPresent} || ${isIn("done")} ? ${FORMAT} : 0}`,
-    lifecycle: {
-      ignoreChanges: ["input"],
-      postcondition: [
-        {
-          condition: `\${self.input >= ${FORMAT} || ${isIn("running")}}`,
-          errorMessage:
-            `${OLD_FORMAT_ERROR} ${clusterName}, and this deploy could lose its data. Nothing was changed.\n\n` +
-            "To migrate the cluster, run this command, which shows its plan and asks first:\n\n  npx cdktf-mesos deploy",
-        },
-        {
-          condition: `\${self.input <= ${FORMAT}}`,
-          errorMessage: `A later release of cdktf-mesos has deployed the cluster ${clusterName}. Nothing was changed. Install that release, and deploy again.`,
-        },
-      ],
-    },
+    lifecycle: { ignoreChanges: ["input"] },
   });
+  const isOld =
+    `${OLD_FORMAT_ERROR} ${clusterName}, and this deploy could lose its data. Nothing was changed.\n\n` +
+    "To migrate the cluster, run this command, which shows its plan and asks first:\n\n  npx cdktf-mesos deploy";
+  const isNew = `A later release of cdktf-mesos has deployed the cluster ${clusterName}. Nothing was changed. Install that release, and deploy again.`;
+  addCheck(gate, "postcondition", `self.input >= ${FORMAT} || ${isIn("running")}`, isOld);
+  addCheck(gate, "postcondition", `self.input <= ${FORMAT}`, isNew);
   return withMetadata(gate, () => ({ formatOf: { cluster: clusterName, oldest: oldest.friendlyUniqueId } }));
 }
 
@@ -50,18 +44,12 @@ export function requireGate(gate: TerraformData): void {
 
 /** Expression for the format in a cluster's output. It names no resource, because a plan with `-target` would then skip that output. */
 export function outputFormat(scope: Construct): string {
-  return `\${${migrationPhase(TerraformStack.of(scope))("running")} ? 0 : ${FORMAT}}`;
+  return `\${${migrationPhase(scope)("running")} ? 0 : ${FORMAT}}`;
 }
 
 /** Makes conditions on the variable, which all clusters of a stack share. */
-function migrationPhase(stack: TerraformStack): (phase: MigrationPhase) => string {
-  if (stack.node.tryFindChild(MIGRATION_VARIABLE) === undefined) {
-    new TerraformVariable(stack, MIGRATION_VARIABLE, {
-      type: "string",
-      default: "",
-      nullable: false,
-      description: "Set by cdktf-mesos deploy while it migrates a cluster",
-    }).overrideLogicalId(MIGRATION_VARIABLE);
-  }
+function migrationPhase(scope: Construct): (phase: MigrationPhase) => string {
+  const description = "Set by cdktf-mesos deploy while it migrates a cluster";
+  stackVariable(scope, MIGRATION_VARIABLE, { ...OPTIONAL_TEXT, description });
   return (phase) => `var.${MIGRATION_VARIABLE} == "${phase}"`;
 }

@@ -1,33 +1,34 @@
-import { Aspects, TerraformStack } from "cdktf";
+import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ClusterSummary } from "../../../contracts/summary-format";
 import { provideNullProvider } from "../../../private/null-provider";
-import { followRenamedProject } from "../../../private/renamed-project";
 import { AgentCheck } from "./agent-check";
 import { Amendments } from "../task-definitions/amendments";
 import { type AgentPool, fixedCount } from "../placement/agent-pool";
 import { ClusterOutput } from "./cluster-output";
-import { clusterSummary, SummaryComment } from "./cluster-summary";
+import { clusterSummary } from "./cluster-summary";
 import { DeclaredTasks } from "./declared-tasks";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
-import { Preparations } from "./preparations";
+import { Preparations, StartOrder } from "./preparations";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { type MesosHost } from "../../ssh/mesos-host";
 import { FollowedTasks } from "../task-definitions/followed-tasks";
-import { StartOrder } from "../task-definitions/start-order";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { Protection } from "../task-properties/protection-options";
 import type { SharedCluster } from "./shared-cluster";
 import { guardSimulatedCopy } from "./simulated-copy";
 import { TaskPolicies } from "./task-policies";
 import { LauncherFiles } from "./launcher-files";
-import { type LauncherProps, launcherSettings } from "./launcher-props";
+import { type LauncherProps, validateLauncherOptions } from "./launcher-props";
 import { Teardown } from "./teardown";
 import type { ClusterLauncher, IMesosCluster } from "../i-mesos-cluster";
+import { RawBlock } from "../../../private/raw-block";
+import { followRenamedProject } from "../../../private/recorded-backend";
+import { atSynth } from "../../../private/synth-output";
 
 /** The process on each master that starts tasks with `mesos-execute`, and the parts that know the tasks of a stack. `task-registration.ts` adds a task to them. */
 export class Launcher extends Construct implements ClusterLauncher {
@@ -85,13 +86,12 @@ export class Launcher extends Construct implements ClusterLauncher {
   ) {
     super(scope, id);
     guardSimulatedCopy(this);
-    const { directory, repair, forget, isPlainMesos, protection, fixedAddresses } = launcherSettings(
-      this,
-      props,
-    );
+    const { options, isPlainMesos = false } = props;
+    const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = options;
+    validateLauncherOptions(this, options);
     this.isPlainMesos = isPlainMesos;
-    this.protection = protection;
-    this.fixedAddresses = fixedAddresses;
+    this.protection = options.protection ?? (isPlainMesos ? Protection.OFF : Protection.ENFORCE);
+    this.fixedAddresses = options.fixedAddresses ?? !isPlainMesos;
     this.ssh = props.ssh;
     this.hosts = props.hosts;
     this.root = `${directory}/launcher`;
@@ -101,33 +101,20 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
     this.teardown = new Teardown(this, "Teardown", {
-      clusterName: props.clusterName,
-      hosts: props.hosts,
-      ssh: props.ssh,
+      ...props,
       launcherRoot: this.root,
-      reach: props.reach,
       agents: props.agents.members ?? [],
       hasLastStep: () => this.policies.hasLastStep,
       forget,
     });
     this.files = new LauncherFiles(this, props);
-    new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
-    this.output = this.createOutput(scope);
+    // A comment: Terraform ignores it, and `cdktf-mesos-tools draw` and `reach` read it.
+    new RawBlock(this, "Summary", () => ({ "//": { mesos: { [scope.node.path]: this.summary() } } }));
+    const { hosts: masters, machines } = props;
+    const output = { ...props, cluster: scope, masters, agents: [], shared: machines && props, ...machines };
+    this.output = new ClusterOutput(this, "Output", output);
     provideNullProvider(this);
-    Aspects.of(this).add({ visit: (node) => node === this && followRenamedProject(this) });
-  }
-
-  private createOutput(cluster: Construct): ClusterOutput {
-    const { clusterName, ssh, hosts: masters, machines, borrowed } = this.props;
-    return new ClusterOutput(this, "Output", {
-      cluster,
-      clusterName,
-      ssh,
-      masters,
-      borrowed,
-      shared: machines && this.props,
-      ...machines,
-    });
+    atSynth(this, () => followRenamedProject(this));
   }
 
   private summary(): ClusterSummary {

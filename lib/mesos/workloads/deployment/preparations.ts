@@ -20,6 +20,34 @@ export class Preparations {
   }
 }
 
+/** Makes each task depend on the tasks it starts after, in whatever order they are declared. */
+export class StartOrder {
+  /** Holds a resource back until all tasks are done. */
+  public readonly all = new Preparations();
+  private readonly byName = new Map<string, Preparations>();
+
+  /**
+   * @param resource the resource that starts the task
+   * @param after names of the tasks that must run before
+   * @param awaited the resource for which others wait
+   */
+  public add(
+    taskName: string,
+    resource: TerraformResource,
+    after: string[],
+    awaited: TerraformResource,
+  ): void {
+    this.all.add(awaited);
+    for (const name of after) preparationsOf(this.byName, name).hold(resource);
+    preparationsOf(this.byName, taskName).add(awaited);
+  }
+}
+
+/** The entry of a key, which the first call creates. */
+export function preparationsOf<Key>(all: Map<Key, Preparations>, key: Key): Preparations {
+  return all.set(key, all.get(key) ?? new Preparations()).get(key) as Preparations;
+}
+
 /** Makes one resource wait for another. */
 export function waitFor(resource: TerraformResource, earlier: ITerraformDependable): void {
   resource.dependsOn = [...new Set([...(resource.dependsOn ?? []), dependable(earlier)])];

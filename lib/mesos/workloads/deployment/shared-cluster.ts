@@ -4,22 +4,26 @@ import type { SshAccess } from "../../ssh/ssh-access";
 import type { AgentPool } from "../placement/agent-pool";
 import type { Protection } from "../task-properties/protection-options";
 
-/** Everything that another stack needs to run tasks on a cluster. `LauncherProps` describes the properties. */
+/** Everything that another stack needs to run tasks on a cluster. */
 export interface SharedCluster {
   readonly clusterName: string;
   readonly hosts: MesosHost[];
   readonly ssh: SshAccess;
+  /** Address by which `mesos-execute --master` finds the leading master. */
   readonly masterUrl: string;
   readonly options: {
     readonly protection?: Protection;
     readonly fixedAddresses?: boolean;
     readonly directory?: string;
   };
+  /** Set for a Mesos that this library has not set up. */
   readonly isPlainMesos?: boolean;
+  /** Prefix for the URL from which a master may download Node. */
   readonly mirror?: string;
   readonly agents: AgentPool;
   readonly masterType?: string;
   readonly masterRoleArn?: string;
+  /** Gives the ARNs of the IAM roles of all agents, or of those of a group, if they have any. */
   readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
 }
 

@@ -1,6 +1,6 @@
-import { TerraformStack, TerraformVariable } from "cdktf";
 import type { Construct } from "constructs";
 import { refusalIn, requireSimulatedShell, SIMULATED_SHELL } from "../../../private/simulated-shell";
+import { stackVariable } from "../../../private/shared-children";
 
 /**
  * Keeps a simulation's copy of a project away from real machines. Plain `terraform` runs no synth, so the stack checks its shell too.
@@ -9,9 +9,7 @@ import { refusalIn, requireSimulatedShell, SIMULATED_SHELL } from "../../../priv
  */
 export function guardSimulatedCopy(scope: Construct): void {
   requireSimulatedShell(process.cwd());
-  const [refusal, stack] = [refusalIn(process.cwd()), TerraformStack.of(scope)];
-  if (refusal === undefined || stack.node.tryFindChild(SIMULATED_SHELL) !== undefined) return;
+  const refusal = refusalIn(process.cwd());
   // A validation would not stop a plan with targets, but a missing value does. Terraform's question shows the description.
-  const variable = new TerraformVariable(stack, SIMULATED_SHELL, { type: "bool", description: refusal });
-  variable.overrideLogicalId(SIMULATED_SHELL);
+  if (refusal !== undefined) stackVariable(scope, SIMULATED_SHELL, { type: "bool", description: refusal });
 }

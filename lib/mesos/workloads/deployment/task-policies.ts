@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { Annotations, Aspects, dependable, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
+import { Annotations, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { type LauncherAccess, onMasters } from "./launcher-access";
 import type { Owner } from "../../../contracts/requests/deploys";
@@ -10,6 +10,8 @@ import { PortProtocol } from "../task-properties/published-port";
 import type { TaskLink } from "../task-properties/task-link";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { type PolicyHolder, unlinkedNames } from "./unlinked-names";
+import { atSynth } from "../../../private/synth-output";
+import { Preparations } from "./preparations";
 
 const MODES = {
   [Protection.OFF]: undefined,
@@ -33,12 +35,12 @@ export class TaskPolicies {
   private readonly origins = new Map<string, Origin>();
   private readonly offline = new Set<string>();
   private readonly internalLinks = new Map<string, readonly TaskLink[]>();
-  /** The resources of tasks for which the last step does not wait yet, because there is none. */
-  private readonly installs: ITerraformDependable[] = [];
+  /** The resources for which the last step waits, once there is one. */
+  private readonly installs = new Preparations();
   private lastStep?: NullResource;
 
   constructor(private readonly launcher: Construct & LauncherAccess & { readonly owner: Owner }) {
-    Aspects.of(launcher).add({ visit: (node) => node === launcher && this.warn() });
+    atSynth(launcher, () => this.warn());
   }
 
   /** @param resource the one that installs the task */
@@ -51,7 +53,7 @@ export class TaskPolicies {
       networks.length > 0 ||
       links.some(({ inOtherStack }) => inOtherStack)
     )
-      this.lastStep ??= this.createLastStep();
+      this.installs.hold((this.lastStep ??= this.createLastStep()));
     this.keepLinksUntil(resource);
   }
 
@@ -62,12 +64,7 @@ export class TaskPolicies {
 
   /** Keeps the links that a deploy removes open until a resource exists, because the old versions of tasks may run until then. */
   public keepLinksUntil(resource: ITerraformDependable): void {
-    this.installs.push(resource);
-    if (this.lastStep === undefined) return;
-    this.lastStep.dependsOn = [
-      ...(this.lastStep.dependsOn ?? []),
-      ...this.installs.splice(0).map(dependable),
-    ];
+    this.installs.add(resource);
   }
 
   /** Makes a task part of the cluster itself. Its links are not checked, and may name tasks of any stack. */

@@ -2,18 +2,19 @@
 import type { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { ITerraformDependable } from "cdktf";
 import type { Construct } from "constructs";
-import type { TaskSpec } from "../../../contracts/task-spec";
 import { followProvider } from "../../../private/aws-provider";
 import { dropCircularWaits } from "../../../private/circular-waits";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { SecretRights } from "../task-definitions/secret-rights";
-import { awaitedBy } from "../task-properties/task-link";
 import type { CompleteTask } from "../task-properties/task-rules";
-import { useUploads } from "../volumes/uploads/upload-users";
 import { Applications } from "./applications";
 import { warnOfAwsMistakes } from "./aws-warnings";
 import { Launcher } from "./launcher";
-import { Preparations, waitFor } from "./preparations";
+import { preparationsOf, waitFor } from "./preparations";
+import { childOf } from "../../../private/shared-children";
+import { type TaskSpec } from "../../../contracts/task-spec";
+import { awaitedBy } from "../task-properties/task-link";
+import { useUploads } from "../volumes/uploads/upload-users";
 import { limitSecrets } from "./terraform-secrets";
 
 /** The resources of a task. A service has one for all three purposes. */
@@ -27,35 +28,33 @@ export interface TaskResources {
 }
 
 /**
- * Declares a service, and uploads the launcher if it is the first task.
+ * Declares a service or a job, and uploads the launcher if it is the first task.
  *
- * @returns the dependencies of its resource
+ * @param runsOnDeploy is given only for a job
+ * @returns the dependencies of its resource: the launcher, the routers, the rights to its image and secrets, its aliases, and its volumes
  * @throws ValidationError when its name or a route is taken
  */
-export function declareService(scope: Construct, task: CompleteTask): ITerraformDependable[] {
-  const launcher = Launcher.of(task.cluster);
-  launcher.tasks.add(scope, task);
-  warnOfAwsMistakes(scope, launcher, task);
-  const routers = launcher.routes.add(scope, task);
-  launcher.teardown.add(task.taskName);
-  return needsOf(scope, launcher, task, routers);
-}
-
-/**
- * The same for a job.
- *
- * @throws ValidationError when its name is taken
- */
-export function declareJob(
+export function declareTask(
   scope: Construct,
   task: CompleteTask,
-  runsOnDeploy: boolean,
+  runsOnDeploy?: boolean,
 ): ITerraformDependable[] {
-  const launcher = Launcher.of(task.cluster);
-  launcher.tasks.addJob(scope, task, runsOnDeploy);
+  const [launcher, isJob] = [Launcher.of(task.cluster), runsOnDeploy !== undefined];
+  launcher.tasks.add(scope, task, runsOnDeploy);
   warnOfAwsMistakes(scope, launcher, task);
-  launcher.teardown.addJob(task.taskName);
-  return needsOf(scope, launcher, task, []);
+  const routers = isJob ? [] : launcher.routes.add(scope, task);
+  launcher.teardown.add(task.taskName, isJob);
+  launcher.folderImages?.addTask(task.image, task.taskName);
+  launcher.files.requireGate();
+  return [
+    launcher.teardown.services,
+    ...launcher.files.upload(),
+    ...routers,
+    ...imageRights(launcher, task),
+    ...aliases(scope, launcher, task),
+    ...secretRights(scope, launcher, task),
+    ...new Set(task.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
+  ];
 }
 
 /** Puts the resources of a declared task into the order of a deploy. */
@@ -78,26 +77,6 @@ export function connectTask(
   launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);
 }
 
-/** The launcher, the routers, the rights to the task's image and secrets, its aliases, and its volumes. */
-function needsOf(
-  scope: Construct,
-  launcher: Launcher,
-  task: CompleteTask,
-  routers: readonly ITerraformDependable[],
-): ITerraformDependable[] {
-  launcher.folderImages?.addTask(task.image, task.taskName);
-  launcher.files.requireGate();
-  return [
-    launcher.teardown.services,
-    ...launcher.files.upload(),
-    ...routers,
-    ...imageRights(launcher, task),
-    ...aliases(scope, launcher, task),
-    ...secretRights(scope, launcher, task),
-    ...new Set(task.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
-  ];
-}
-
 /** Lets the agents that may run a task pull its image from Amazon ECR. */
 function imageRights(launcher: Launcher, { image, agentGroup }: CompleteTask): ITerraformDependable[] {
   const roleArns = launcher.agentRoleArns(agentGroup);
@@ -111,20 +90,12 @@ function aliases(scope: Construct, launcher: Launcher, task: CompleteTask): ITer
   return [childOf(launcher, "Applications", create).add(scope, task)];
 }
 
-function childOf<Child extends Construct>(
-  { node }: Launcher,
-  id: string,
-  create: (id: string) => Child,
-): Child {
-  return (node.tryFindChild(id) as Child | undefined) ?? create(id);
-}
-
 /** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
 function secretRights(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
   const { masterRoleArn: roleArn } = launcher;
   const secrets = Object.values(task.secrets).flatMap(({ _stored }) => _stored ?? []);
   if (roleArn === undefined || secrets.length === 0) return [];
-  const rights = new SecretRights(scope, "SecretRights", { roleArn, secrets });
+  const rights = new SecretRights(scope, "SecretRights", roleArn, secrets);
   followProvider(rights, launcher);
   return [rights.policy];
 }
@@ -138,8 +109,7 @@ function prepareFor(
   { application, image, dependsOn = [] }: Pick<CompleteTask, "application" | "image" | "dependsOn">,
   resource: NullResource,
 ): void {
-  const own = builds.get(application) ?? new Preparations();
-  builds.set(application, own);
+  const own = preparationsOf(builds, application);
   for (const build of folderImages?.resourcesOf(image) ?? []) own.add(build);
   own.hold(resource);
   for (const dependency of dependsOn) waitFor(resource, dependency);

@@ -6,7 +6,7 @@ import {
   TerraformStack,
   Token,
 } from "cdktf";
-import { Construct } from "constructs";
+import { Construct, type IConstruct } from "constructs";
 import type { OnMasters } from "../../../contracts/deploy-steps";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ImageBuild } from "../../../contracts/image-build";
@@ -14,17 +14,21 @@ import type { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { atDestroy, onDestroy, type OnDestroyProps, stored, storedAccess } from "../../ssh/on-destroy";
-import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import {
+  atDestroy,
+  type ClusterBasics,
+  onDestroy,
+  type OnDestroyProps,
+  stored,
+  storedAccess,
+} from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
-import { registerTasks } from "./moved-tasks";
+import { type TaskElsewhere } from "../../../contracts/resource-metadata";
 
 /** Properties for `Teardown`. */
-export interface TeardownProps {
-  readonly clusterName: string;
+export interface TeardownProps extends ClusterBasics {
   /** Masters, in the order they are tried. */
   readonly hosts: readonly MesosHost[];
-  readonly ssh: ResolvedSshAccess;
   /** Directory of the launcher on the masters. */
   readonly launcherRoot: string;
   /** Resources that must still exist when the masters stop services. */
@@ -33,8 +37,6 @@ export interface TeardownProps {
   readonly agents: readonly AgentMember[];
   /** Whether a step follows all tasks, which can stop a renamed service. */
   readonly hasLastStep: () => boolean;
-  /** Whether the masters are gone for good. If so, a destroy contacts no machines. */
-  readonly forget: boolean;
 }
 
 /**
@@ -92,23 +94,16 @@ export class Teardown extends Construct {
     );
   }
 
-  /** Registers a service, which is stopped when it is removed from the code or everything is destroyed. */
-  public add(service: string): void {
-    this.names.push(service);
-  }
-
-  /** The same for a job. */
-  public addJob(job: string): void {
-    this.add(job);
-    this.jobs.add(job);
+  /** Registers a service or a job, which is stopped when it is removed from the code or everything is destroyed. */
+  public add(name: string, isJob = false): void {
+    this.names.push(name);
+    if (isJob) this.jobs.add(name);
   }
 
   /** Lets a deploy remove a service only if these images can be built. */
   public requireBuilds(builds: () => ImageBuild[]): void {
-    const masters = { access: storedAccess(this, this.props.ssh), root: stored("root") };
-    const step = atDestroy(
-      localStep(this, "try-builds", () => ({ ...masters, service: stored("service"), builds: builds() })),
-    );
+    const input = () => ({ ...this.masters, service: stored("service"), builds: builds() });
+    const step = atDestroy(localStep(this, "try-builds", input));
     this.services.provisioners &&= [step, ...this.services.provisioners];
   }
 
@@ -158,19 +153,40 @@ export class Teardown extends Construct {
     more: Pick<OnDestroyProps, "own" | "triggersReplace">,
   ): TerraformData {
     const { hosts, ssh, launcherRoot: root, forget } = this.props;
-    return onDestroy(this, id, {
-      hosts,
-      ssh,
-      root,
-      forget,
-      ...more,
-      steps: [step],
-      dependsOn: this.reach,
-    });
+    return onDestroy(this, id, { hosts, ssh, root, forget, ...more, steps: [step], dependsOn: this.reach });
   }
 }
 
 /** Clusters elsewhere may have the same name, and behind another bastion even the same addresses. A token refers to one machine. */
 function clusterKey({ clusterName, hosts: [first], ssh }: TeardownProps): string {
   return [clusterName, first?.host, Token.isUnresolved(first?.host) ? "" : ssh.bastionHost].join(" ");
+}
+
+/** The tasks that one stack declares on a cluster. */
+interface StackTasks {
+  /** The same text in all stacks that use this cluster. */
+  readonly cluster: string;
+  readonly stack: string;
+  readonly names: readonly string[];
+  readonly jobs: ReadonlySet<string>;
+}
+
+const inApp = new WeakMap<IConstruct, StackTasks[]>();
+
+/**
+ * Registers the tasks of a stack, which may still grow.
+ *
+ * @returns a function that lists the tasks that only other stacks of the program declare on the same cluster. If one of these leaves
+ * this stack, it has moved.
+ */
+function registerTasks({ node: { root } }: IConstruct, own: StackTasks): () => TaskElsewhere[] {
+  inApp.set(root, [...(inApp.get(root) ?? []), own]);
+  return () => {
+    const declared = new Set(own.names);
+    return (inApp.get(root) ?? [])
+      .filter(({ cluster }) => cluster === own.cluster)
+      .flatMap(({ stack, names, jobs }) =>
+        names.filter((name) => !declared.has(name)).map((name) => ({ name, isJob: jobs.has(name), stack })),
+      );
+  };
 }

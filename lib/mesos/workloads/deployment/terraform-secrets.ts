@@ -8,6 +8,10 @@ import { terraformLiteral } from "../../../private/terraform-literal";
 import { FILE_LIMITS } from "../task-properties/file-source";
 import { exactBase64 } from "../task-properties/secret-variable";
 import { MOST_SECRET_BYTES, type TaskSecret } from "../task-properties/task-secret";
+import { type TaskSpec } from "../../../contracts/task-spec";
+import { secretsHash } from "../../../private/secrets-hash";
+import { type CompleteTask } from "../task-properties/task-rules";
+import { routeSecrets } from "../task-definitions/routing";
 
 type Secrets = Readonly<Record<string, TaskSecret>>;
 
@@ -86,4 +90,22 @@ function inBase64(scope: Construct, secrets: Secrets) {
 function sensitiveLocal(scope: Construct, id: string, value: unknown): string {
   const local = scope.node.tryFindChild(id) ?? new TerraformLocal(scope, id, Fn.sensitive(value));
   return `local.${(local as TerraformLocal).friendlyUniqueId}`;
+}
+
+/** Adds the hashes by which a spec changes with the values of the task's secrets in Terraform. Those of its routes restart no task. */
+export function withSecretHashes(scope: Construct, task: CompleteTask, spec: TaskSpec): TaskSpec {
+  const hashOf = (id: string, secrets: Record<string, TaskSecret>) => {
+    const values = Object.entries(secrets).flatMap(([name, { _value }]) =>
+      _value === undefined ? [] : [[name, _value] as const],
+    );
+    // With a salt for each task, the hashes of a shared secret together would be a long one.
+    return secretsHash(scope, id, task.cluster.clusterName, Object.fromEntries(values), (value) =>
+      exactBase64(scope, value),
+    );
+  };
+  return {
+    ...spec,
+    terraformSecretsHash: hashOf("SecretsHash", task.secrets),
+    routing: spec.routing && { ...spec.routing, secretsHash: hashOf("RouteSecretsHash", routeSecrets(task)) },
+  };
 }

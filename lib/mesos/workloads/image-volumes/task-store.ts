@@ -1,5 +1,5 @@
 /** Keeps the data in the `VOLUME` of the image of a `MesosTask` or a `MesosJob`. A Compose application plans that itself, by the same rules. */
-import { Annotations, Token } from "cdktf";
+import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import type { ServiceData } from "../../../contracts/data-losses";
 import { ValidationError } from "../../../errors";
@@ -26,6 +26,7 @@ import {
 } from "./store";
 import { withUndeclaredData } from "./undeclared-data";
 import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
+import { shown } from "../../../private/value-checks";
 
 /**
  * Adds the folder for its image's `VOLUME` to a task that needs one, and the agent's check for any that the synth does not know. An
@@ -162,10 +163,9 @@ function refusal(
 function refuseUnknownImage(scope: Construct, { image }: CompleteTask, { configuration }: ImageUse): void {
   // eslint-disable-next-line no-restricted-properties -- test runners name themselves there
   if (isUnitTest(scope, process.env)) return;
-  const got = Token.isUnresolved(image) ? "a token" : JSON.stringify(image);
   throw new ValidationError(
     scope,
-    `'image' must be readable on a plain Mesos, which loses the data of any VOLUME, got ${got} (${configuration.unread}); ` +
+    `'image' must be readable on a plain Mesos, which loses the data of any VOLUME, got ${shown(image)} (${configuration.unread}); ` +
       "log in to its registry, or set keepImageVolumes to false if it has no data to keep",
   );
 }
@@ -179,7 +179,7 @@ function storeOf(
   if (other !== undefined)
     throw new ValidationError(
       scope,
-      `'dataFolders' must have only the key "${key}", got ${JSON.stringify(other)}; change it to that`,
+      `'dataFolders' must have only the key "${key}", got ${shown(other)}; change it to that`,
     );
   return storeMount((Volumes.of(cluster) as Volumes).imageVolumes(), dataFolders[key] ?? key, replicas);
 }

@@ -4,8 +4,6 @@ import { Annotations, App, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ORIGINAL_PROJECT } from "../../../contracts/context-keys";
 import { ValidationError } from "../../../errors";
-import { statsOf } from "../../../private/file-stats";
-import { sha256 } from "../../../contracts/hash";
 import {
   type PropertyKinds,
   refuseUnknown,
@@ -28,6 +26,9 @@ import { checkEnvFile } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
+import { shown } from "../../../private/value-checks";
+import { statsOf } from "../../../private/file-kind";
+import { sha256 } from "../../../contracts/hash";
 
 /** All that a build needs, and the name of its result. */
 export interface ImagePlan {
@@ -57,11 +58,7 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
 /** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
 const IGNORED = [".git", "**/.DS_Store"];
 
-/**
- * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
- *
- * @throws ValidationError naming the option, the value and the rule
- */
+/** Checks the arguments of `TaskImage.fromFolder`, and reads the folder. */
 export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   validateOptions(scope, source);
   const { options } = source;
@@ -105,14 +102,16 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
   ]) {
     if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
       continue;
-    const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
-    throw new ValidationError(scope, `'image.${property}' must be a text that is known at synth, got ${got}`);
+    throw new ValidationError(
+      scope,
+      `'image.${property}' must be a text that is known at synth, got ${shown(text)}`,
+    );
   }
   const wrong = Object.keys(buildArgs).find((key) => !/^[A-Za-z_][\w.-]*$/.test(key));
   if (wrong !== undefined) {
     throw new ValidationError(
       scope,
-      `'image.buildArgs' must have names like NODE_VERSION, got ${JSON.stringify(wrong)}`,
+      `'image.buildArgs' must have names like NODE_VERSION, got ${shown(wrong)}`,
     );
   }
 }
@@ -121,7 +120,7 @@ function storeOf(scope: Construct, { store = ImageStore.MASTERS }: FolderImageOp
   if (Object.values(ImageStore).includes(store)) return store;
   throw new ValidationError(
     scope,
-    `'image.store' must be ImageStore.MASTERS or ImageStore.ECR, got ${JSON.stringify(store)}`,
+    `'image.store' must be ImageStore.MASTERS or ImageStore.ECR, got ${shown(store)}`,
   );
 }
 
@@ -137,7 +136,7 @@ function findFolder(scope: Construct, { project, folder }: ImageFolder): string 
   if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
   throw new ValidationError(
     scope,
-    `'image' must be a folder, got ${JSON.stringify(folder)}; there is none at ${JSON.stringify(path)}`,
+    `'image' must be a folder, got ${shown(folder)}; there is none at ${JSON.stringify(path)}`,
   );
 }
 

@@ -4,18 +4,12 @@ import { awsProviderOf } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
 import type { EcrRepository } from "../../../contracts/image-build";
 
-/** Properties for `ImageRepository`. */
-export interface ImageRepositoryProps {
-  readonly clusterName: string;
-  readonly imageName: string;
-}
-
 /** A private repository in Amazon ECR for the versions of one image. A destroy removes it with its images. */
 export class ImageRepository extends Construct {
   /** The input by which a step finds it. */
   public readonly stepInput: EcrRepository;
 
-  constructor(scope: Construct, id: string, { clusterName, imageName }: ImageRepositoryProps) {
+  constructor(scope: Construct, id: string, clusterName: string, imageName: string) {
     super(scope, id);
     const repository = new AwsRepository(this, "Resource", {
       name: `${clusterName}/${imageName}`,

@@ -15,7 +15,7 @@ import { markedSpec, specTriggers } from "../task-definitions/spec-record";
 import { mountedUploads } from "../volumes/uploads/upload-users";
 import type { VolumeHost } from "../volumes/volume-host";
 import type { JobSpec } from "./job-spec";
-import { connectTask, declareJob } from "../deployment/task-registration";
+import { connectTask, declareTask } from "../deployment/task-registration";
 import { Launcher } from "../deployment/launcher";
 
 const GENERATION = "${self.triggers.generation}";
@@ -41,7 +41,7 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
       generation: version.getStringAttribute("triggers.generation"),
       ...launcherTriggers(launcher),
     },
-    dependsOn: [...declareJob(scope, task, runOnDeploy), ...(backupAgent ? [backupAgent.offered] : [])],
+    dependsOn: [...declareTask(scope, task, runOnDeploy), ...(backupAgent ? [backupAgent.offered] : [])],
     provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
       localStep(scope, "install-job", { ...input, generation: GENERATION }),
     ),
@@ -75,7 +75,7 @@ function createCheck(
       }),
     ),
   });
-  launcher.startOrder.addLast(withMetadata(check, () => ({ checks: name })));
+  launcher.startOrder.all.hold(withMetadata(check, () => ({ checks: name })));
 }
 
 function createRun(

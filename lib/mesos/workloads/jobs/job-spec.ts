@@ -36,7 +36,6 @@ const OWN: PropertyKinds<MesosJobProps> = {
  * Checks the props of a job and applies their defaults.
  *
  * @param amend as for `taskSpec`
- * @throws ValidationError naming the property, the value and the rule
  */
 export function jobSpec(
   scope: Construct,

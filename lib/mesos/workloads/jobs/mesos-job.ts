@@ -2,11 +2,11 @@ import { Construct } from "constructs";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { Launcher } from "../deployment/launcher";
 import { withImageVolumes } from "../image-volumes/task-store";
-import { withSecretHashes } from "../task-definitions/secret-hashes";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
 import { jobSpec, specOfJob } from "./job-spec";
 import type { MesosJobProps } from "./mesos-job-props";
+import { withSecretHashes } from "../deployment/terraform-secrets";
 
 /** A container on Mesos that runs to its end: on a schedule, in a deploy, or by hand. It never has two runs at the same time. */
 export class MesosJob extends Construct {

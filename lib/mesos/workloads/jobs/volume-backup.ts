@@ -5,7 +5,6 @@ import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../priva
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { Launcher } from "../deployment/launcher";
 import { repositoryFolder } from "../../../contracts/backup-job";
-import { withSecretHashes } from "../task-definitions/secret-hashes";
 import { wholeNumber } from "../task-properties/number-checks";
 import { Protection } from "../task-properties/protection-options";
 import { TaskSecret } from "../task-properties/task-secret";
@@ -16,6 +15,7 @@ import { installJob } from "./install-job";
 import { jobSpec, specOfJob } from "./job-spec";
 import { requireDueBackup } from "./schedule-checks";
 import type { VolumeBackupProps } from "./volume-backup-props";
+import { withSecretHashes } from "../deployment/terraform-secrets";
 
 const REQUIRED: PropertyKinds<VolumeBackupProps> = {
   volume: "object",

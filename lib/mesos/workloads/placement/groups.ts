@@ -2,16 +2,19 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand } from "./demand";
+import { shown, validateLiteral } from "../../../private/value-checks";
 
 /** Pattern of a group's name. It is part of construct ids, names in AWS and the name of a resource in Mesos. */
 const NAME = /^[A-Za-z][A-Za-z0-9]{0,19}$/;
 
 /** @throws ValidationError when a name cannot be that of a group */
 export function validateGroupName(scope: Construct, property: string, name: string): void {
-  if (NAME.test(name)) return;
-  throw new ValidationError(
+  validateLiteral(
     scope,
-    `'${property}' must be at most 20 letters and digits that begin with a letter, like "Big", got ${JSON.stringify(name)}`,
+    property,
+    name,
+    NAME,
+    'at most 20 letters and digits that begin with a letter, like "Big"',
   );
 }
 
@@ -28,7 +31,7 @@ export function requireGroup(scope: Construct, { groups }: AgentPool, agentGroup
   if (names.includes(JSON.stringify(agentGroup))) return;
   throw new ValidationError(
     scope,
-    `'agentGroup' must be a group of the cluster, ${names.join(" or ") || "which has none"}, got ${JSON.stringify(agentGroup)}; ` +
+    `'agentGroup' must be a group of the cluster, ${names.join(" or ") || "which has none"}, got ${shown(agentGroup)}; ` +
       "add it with addAgentGroup",
   );
 }

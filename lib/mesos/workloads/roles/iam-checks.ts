@@ -1,8 +1,7 @@
-import { Token } from "cdktf";
+import { Annotations, Token, Tokenization } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateProviderStack } from "../../../private/aws-provider";
-import { validateKnown, validateKnownList } from "../../../private/known-at-synth";
 import {
   type PropertyKinds,
   refuseUnknown,
@@ -12,7 +11,8 @@ import {
 import { validateStack } from "../task-properties/task-spec";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
-import { warnOfNoArn } from "./wrong-attribute";
+import { validateForm, validateKnown, validateKnownList } from "../../../private/value-checks";
+import { soleReference } from "../../../private/references";
 
 type Form = readonly [pattern: RegExp, words: string];
 
@@ -68,17 +68,17 @@ export function validateRoleProps(scope: Construct, props: TaskRoleProps): void 
     );
   }
   for (const arn of Object.values(props.managedPolicyArns ?? {}))
-    validateForm(scope, "managedPolicyArns", arn, POLICY_ARN);
-  validateForm(scope, "permissionsBoundary", props.permissionsBoundary, POLICY_ARN);
-  validateForm(scope, "roleName", props.roleName, NAME);
-  validateForm(scope, "path", props.path, PATH);
-  validateForm(scope, "description", props.description, DESCRIPTION);
+    validateText(scope, "managedPolicyArns", arn, POLICY_ARN);
+  validateText(scope, "permissionsBoundary", props.permissionsBoundary, POLICY_ARN);
+  validateText(scope, "roleName", props.roleName, NAME);
+  validateText(scope, "path", props.path, PATH);
+  validateText(scope, "description", props.description, DESCRIPTION);
 }
 
 /** @throws ValidationError if it is neither a Terraform value nor the ARN of a role */
 export function validateRoleArn(scope: Construct, roleArn: string): void {
   validateKind(scope, "roleArn", roleArn, { kind: "text", isRequired: true });
-  validateForm(scope, "roleArn", roleArn, ROLE_ARN);
+  validateText(scope, "roleArn", roleArn, ROLE_ARN);
 }
 
 /** @throws ValidationError also for an unknown property, because a statement with misspelt `conditions` would allow too much */
@@ -88,8 +88,8 @@ export function validateStatement(scope: Construct, statement: TaskRoleStatement
   const { actions, notActions, resources, notResources, effect, sid, conditions = {} } = statement;
   validateOneList(scope, { actions, notActions }, ACTION);
   validateOneList(scope, { resources, notResources }, RESOURCE);
-  validateForm(scope, "effect", effect, EFFECT);
-  validateForm(scope, "sid", sid, SID);
+  validateText(scope, "effect", effect, EFFECT);
+  validateText(scope, "sid", sid, SID);
   if (Token.isUnresolved(conditions)) return;
   for (const [operator, values] of Object.entries(conditions)) {
     validateKind(scope, `conditions.${operator}`, values, { kind: "object", isRequired: true });
@@ -117,13 +117,26 @@ function validateOneList(scope: Construct, lists: Record<string, string[] | unde
   const [property, list = []] = given;
   if (Token.isUnresolved(list)) return;
   if (list.length === 0) throw new ValidationError(scope, `'${property}' must have an entry, got []`);
-  for (const entry of list) validateForm(scope, property, entry, form);
+  for (const entry of list) validateText(scope, property, entry, form);
 }
 
-function validateForm(scope: Construct, property: string, text: string | undefined, form: Form): void {
-  if (text === undefined) return;
-  if ([ROLE_ARN, POLICY_ARN, RESOURCE].includes(form)) warnOfNoArn(scope, property, text);
-  const [pattern, words] = form;
-  if (Token.isUnresolved(text) || pattern.test(text)) return;
-  throw new ValidationError(scope, `'${property}' must be ${words}, got ${JSON.stringify(text)}`);
+function validateText(scope: Construct, property: string, text: string | undefined, form: Form): void {
+  if (text !== undefined && [ROLE_ARN, POLICY_ARN, RESOURCE].includes(form))
+    warnOfNoArn(scope, property, text);
+  validateForm(scope, property, text, ...form);
+}
+
+/** Attributes that are never an ARN. The `id` of some other resources is one. */
+const NO_ARN =
+  /^(?:data\.)?aws_(?:\w+\.[\w-]+\.(?:name|url)|(?:s3_bucket|sqs_queue|dynamodb_table|iam_role|kms_key)\.[\w-]+\.(?:id|bucket))$/;
+
+/** Warns if a text that must be an ARN begins with another attribute of a resource, such as `queue.url`. */
+function warnOfNoArn(scope: Construct, property: string, text: string): void {
+  if (!Token.isUnresolved(text)) return;
+  const { firstToken } = Tokenization.reverseString(Token.asString(text));
+  const identifier = firstToken && soleReference(Token.asString(firstToken))?.identifier;
+  if (identifier === undefined || !NO_ARN.test(identifier)) return;
+  Annotations.of(scope).addWarning(
+    `'${property}' has ${identifier}, which is not an ARN, so AWS will refuse it; pass the resource's 'arn'`,
+  );
 }

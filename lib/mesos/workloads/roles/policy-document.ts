@@ -2,8 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { checkedText } from "../task-definitions/task-definition";
 import { StatementEffect, type TaskRoleStatement } from "./policy-statement";
-
-const VERSION = "2012-10-17";
+import { allowing } from "../../../private/iam-policy";
 
 /** A policy of IAM as JSON. Its own variables, such as `${aws:userid}`, reach AWS as written. */
 export function policyDocument(scope: Construct, statements: readonly TaskRoleStatement[]): string {
@@ -16,15 +15,12 @@ export function policyDocument(scope: Construct, statements: readonly TaskRoleSt
     NotResource: statement.notResources,
     Condition: statement.conditions,
   }));
-  return checkedText(scope, { Version: VERSION, Statement: withStringTokens(Statement) });
+  return checkedText(scope, { Version: "2012-10-17", Statement: withStringTokens(Statement) });
 }
 
 /** A trust policy that lets one other role assume a role. */
 export function trustDocument(roleArn: string): string {
-  return JSON.stringify({
-    Version: VERSION,
-    Statement: [{ Effect: "Allow", Principal: { AWS: roleArn }, Action: "sts:AssumeRole" }],
-  });
+  return allowing({ Principal: { AWS: roleArn }, Action: "sts:AssumeRole" });
 }
 
 /** Only in this form is a list or a number that Terraform knows written as JSON. */

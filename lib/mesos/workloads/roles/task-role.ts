@@ -1,18 +1,17 @@
 import { IamRole as AwsRole } from "@cdktf/provider-aws/lib/iam-role";
 import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { IamRolePolicyAttachment as AwsAttachment } from "@cdktf/provider-aws/lib/iam-role-policy-attachment";
-import { type TerraformResource, TerraformStack } from "cdktf";
+import { Fn, type TerraformResource, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ROLE_POLICY_NAME } from "../../../contracts/role-format";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
 import { terraformLiteral } from "../../../private/terraform-literal";
-import { Preparations } from "../deployment/preparations";
+import { Preparations, waitFor } from "../deployment/preparations";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import type { ITaskRole } from "../task-properties/i-task-role";
-import { validateRoleProps, validateStatement } from "./iam-checks";
-import { ImportedRole } from "./imported-role";
+import { validateRoleArn, validateRoleProps, validateStatement } from "./iam-checks";
 import { allowMasters, masterRoleOf } from "./master-rights";
 import { policyDocument, trustDocument } from "./policy-document";
 import type { TaskRoleStatement } from "./policy-statement";
@@ -110,5 +109,24 @@ export class TaskRole extends Construct implements ITaskRole {
     // cdktf deploys the stack of the role first, because the task refers to its ARN.
     if (TerraformStack.of(task) !== TerraformStack.of(this)) return;
     for (const user of users) this.#rights.hold(user);
+  }
+}
+
+/** An IAM role that is created elsewhere: the result of `TaskRole.fromRoleArn`. */
+class ImportedRole extends Construct implements ITaskRole {
+  public readonly roleArn: string;
+  public readonly roleName: string;
+
+  constructor(scope: Construct, id: string, roleArn: string) {
+    super(scope, id);
+    validateRoleArn(this, roleArn);
+    this.roleArn = roleArn;
+    this.roleName = Token.isUnresolved(roleArn) ? Fn.basename(roleArn) : roleArn.replace(/.*\//, "");
+  }
+
+  /** @internal */
+  public _bind(task: Construct, cluster: IMesosCluster, users: readonly TerraformResource[]): void {
+    const rights = allowMasters(task, cluster, this.roleArn);
+    for (const user of users) waitFor(user, rights);
   }
 }

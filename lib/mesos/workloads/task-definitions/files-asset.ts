@@ -4,6 +4,7 @@ import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { writeAtSynth } from "../../../private/synth-output";
 import type { FilesArchive } from "../task-properties/files-archive";
+import { sha256 } from "../../../contracts/hash";
 
 /**
  * The archive with the files of a task or a machine, in base64, in the synthesized stack. It may hold keys, so only its owner can read it, and the
@@ -26,4 +27,9 @@ export class FilesAsset extends Construct {
       fs.renameSync(`${file}.new`, file);
     });
   }
+}
+
+/** The asset for the files of a machine, from their archive in base64. */
+export function archiveAsset(scope: Construct, id: string, archive: string): FilesAsset {
+  return new FilesAsset(scope, id, { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") });
 }

@@ -3,20 +3,15 @@ import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role
 import { Fn, type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { StoredSecret } from "../task-properties/stored-secret";
-
-/** Properties for `SecretRights`. */
-export interface SecretRightsProps {
-  /** ARN of the role that gets the rights. */
-  readonly roleArn: string;
-  readonly secrets: readonly StoredSecret[];
-}
+import { allowing } from "../../../private/iam-policy";
 
 /** Lets the masters read the secrets of one task, and nothing else. */
 export class SecretRights extends Construct {
   /** The policy with the rights, which must exist before the task can start. */
   public readonly policy: ITerraformDependable;
 
-  constructor(scope: Construct, id: string, { roleArn, secrets }: SecretRightsProps) {
+  /** @param roleArn of the role that gets the rights */
+  constructor(scope: Construct, id: string, roleArn: string, secrets: readonly StoredSecret[]) {
     super(scope, id);
     const [partition, account] = [1, 4].map((index) =>
       Token.asString(Fn.element(Fn.split(":", roleArn), index)),
@@ -32,14 +27,12 @@ export class SecretRights extends Construct {
       ),
       "kms:Decrypt": secrets.flatMap(({ keyArn }) => keyArn ?? []),
     };
+    const statements = Object.entries(rights)
+      .filter(([, resources]) => resources.length > 0)
+      .map(([Action, resources]) => ({ Action, Resource: [...new Set(resources)] }));
     this.policy = new AwsRolePolicy(this, "Resource", {
       role: Fn.basename(roleArn),
-      policy: JSON.stringify({
-        Version: "2012-10-17",
-        Statement: Object.entries(rights)
-          .filter(([, resources]) => resources.length > 0)
-          .map(([Action, resources]) => ({ Effect: "Allow", Action, Resource: [...new Set(resources)] })),
-      }),
+      policy: allowing(...statements),
     });
   }
 }

@@ -1,6 +1,6 @@
-import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { shown } from "../../../private/value-checks";
 
 /** The value of `defaultsVersion`, which has no effect. Leave that property out. */
 export enum DefaultsVersion {
@@ -22,6 +22,5 @@ for (let version = 1; version <= 10; version++) {
 /** @throws ValidationError if a version is given that asks for other defaults */
 export function validateDefaultsVersion(scope: IConstruct, version: unknown): void {
   if ((version ?? DefaultsVersion.V11) === DefaultsVersion.V11) return;
-  const got = Token.isUnresolved(version) ? "a token" : JSON.stringify(version);
-  throw new ValidationError(scope, `'defaultsVersion' must be left out, got ${got}; ${FIX}`);
+  throw new ValidationError(scope, `'defaultsVersion' must be left out, got ${shown(version)}; ${FIX}`);
 }

@@ -1,11 +1,10 @@
 import type { Construct } from "constructs";
 import type { CheckQuestion, CheckSpec } from "../../../contracts/task-spec";
 import { ValidationError } from "../../../errors";
-import { validateKnownList } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { validateTexts } from "./text-checks";
+import { shown, validateKnownList, validateWholeNumber } from "../../../private/value-checks";
 
 /** Timing of a health check, and the number of failures that make a task unhealthy. */
 export interface HealthCheckOptions {
@@ -221,7 +220,7 @@ function validatePath(scope: Construct, path: string): void {
   if (/^\/[!-~]*$/.test(path)) return;
   throw new ValidationError(
     scope,
-    `'healthCheck.path' must begin with a slash and hold only printable ASCII, got ${JSON.stringify(path)}`,
+    `'healthCheck.path' must begin with a slash and hold only printable ASCII, got ${shown(path)}`,
   );
 }
 
@@ -233,7 +232,7 @@ function validateWords(scope: Construct, words: readonly string[]): void {
   if (words[0]) return;
   throw new ValidationError(
     scope,
-    `'${property}' must begin with a program, got ${JSON.stringify(words)}; for the image's check, use HealthCheck.fromImage`,
+    `'${property}' must begin with a program, got ${shown(words)}; for the image's check, use HealthCheck.fromImage`,
   );
 }
 
@@ -241,6 +240,6 @@ function validateCommand(scope: Construct, command: string): void {
   if (command !== "" && !/[\0\p{Surrogate}]/u.test(command)) return;
   throw new ValidationError(
     scope,
-    `'healthCheck.command' must be a command without NUL characters, got ${JSON.stringify(command)}`,
+    `'healthCheck.command' must be a command without NUL characters, got ${shown(command)}`,
   );
 }

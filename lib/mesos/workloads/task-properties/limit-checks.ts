@@ -2,8 +2,8 @@ import type { Construct } from "constructs";
 import { UNLIMITED } from "../../../contracts/container-spec";
 import { ValidationError } from "../../../errors";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
-import { validateKnownNumber } from "../../../private/whole-number";
 import type { TaskUlimit } from "./limit-options";
+import { shown, validateKnownNumber } from "../../../private/value-checks";
 
 /** The capabilities that a task has unless it names fewer. */
 export const DEFAULT_CAPABILITIES: readonly string[] = [
@@ -32,7 +32,7 @@ export function validateCapabilities(scope: Construct, property: string, names: 
   if (other === undefined) return;
   throw new ValidationError(
     scope,
-    `'${property}' must be among ${DEFAULT_CAPABILITIES.join(", ")}, got ${JSON.stringify(other)}; a task can only give up capabilities`,
+    `'${property}' must be among ${DEFAULT_CAPABILITIES.join(", ")}, got ${shown(other)}; a task can only give up capabilities`,
   );
 }
 

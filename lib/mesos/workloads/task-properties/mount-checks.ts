@@ -1,13 +1,13 @@
 /** The checks of `files` and `tmpfs` that read no files. */
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateKnown } from "../../../private/known-at-synth";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import type { TaskTmpfs } from "./mount-options";
 import { wholeNumber } from "./number-checks";
 import { TaskFile } from "./task-file";
 import { validateTaskSecret } from "./task-secret";
 import { validateMountPath } from "./task-volume";
+import { validateCount, validateForm, validateKnown } from "../../../private/value-checks";
 
 /** Highest number of paths in `files`, and in `tmpfs`. An agent starts several programs for each. */
 export const MOST_MOUNTS = 64;
@@ -18,7 +18,10 @@ export const validateMemorySize = wholeNumber(1, 2 ** 24);
 /** @throws ValidationError naming the entry, the value and the rule */
 export function validateFiles(scope: Construct, property: string, files: Record<string, TaskFile>): void {
   validateKnown(scope, property, files, "the object itself");
-  validateCount(scope, property, Object.keys(files), "mount their folder");
+  validateCount(scope, property, Object.keys(files), MOST_MOUNTS, {
+    unit: "paths",
+    fix: "mount their folder",
+  });
   for (const [path, file] of Object.entries(files)) {
     validateMountPath(scope, property, path, 'a path like "/etc/nginx/nginx.conf"');
     validateFile(scope, fileProperty(path), file);
@@ -54,8 +57,8 @@ function validateFile(scope: Construct, property: string, file: TaskFile): void 
   }
   validateKind(scope, `${property}.options`, options, { kind: "object" });
   refuseUnknown(scope, `${property}.options`, options, ["mode", "owner"]);
-  validateForm(scope, `${property}.mode`, options.mode, /^0?[0-7]{3}$/, 'octal digits like "0440"');
-  validateForm(scope, `${property}.owner`, options.owner, OWNER, 'numbers like "999" or "999:999"');
+  validateOption(scope, `${property}.mode`, options.mode, /^0?[0-7]{3}$/, 'octal digits like "0440"');
+  validateOption(scope, `${property}.owner`, options.owner, OWNER, 'numbers like "999" or "999:999"');
 }
 
 /** Linux' highest number has ten digits. */
@@ -63,7 +66,7 @@ export const OWNER = /^[0-3]?\d{1,9}(?::[0-3]?\d{1,9})?$/;
 
 /** @throws ValidationError naming the property, the value and the rule */
 export function validateTmpfs(scope: Construct, property: string, folders: TaskTmpfs[]): void {
-  validateCount(scope, property, folders, "mount a folder above them");
+  validateCount(scope, property, folders, MOST_MOUNTS, { unit: "paths", fix: "mount a folder above them" });
   for (const folder of folders) {
     const { path, sizeMiB, mode, owner } = folder;
     if (path === "/dev/shm") {
@@ -75,25 +78,12 @@ export function validateTmpfs(scope: Construct, property: string, folders: TaskT
     validateMountPath(scope, `${property}.path`, path, 'a folder like "/tmp"');
     validateKind(scope, `${property}.sizeMiB`, sizeMiB, { kind: "number" });
     if (sizeMiB !== undefined) validateMemorySize(scope, `${property}.sizeMiB`, sizeMiB);
-    validateForm(scope, `${property}.mode`, mode, /^0?[0-7]{3,4}$/, 'octal digits like "1777"');
-    validateForm(scope, `${property}.owner`, owner, OWNER, 'numbers like "999" or "999:999"');
+    validateOption(scope, `${property}.mode`, mode, /^0?[0-7]{3,4}$/, 'octal digits like "1777"');
+    validateOption(scope, `${property}.owner`, owner, OWNER, 'numbers like "999" or "999:999"');
   }
 }
 
-function validateCount(
-  scope: Construct,
-  property: string,
-  { length }: readonly unknown[],
-  fix: string,
-): void {
-  if (length <= MOST_MOUNTS) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must have at most ${MOST_MOUNTS} paths, got ${length}; ${fix}`,
-  );
-}
-
-function validateForm(
+function validateOption(
   scope: Construct,
   property: string,
   text: string | undefined,
@@ -102,6 +92,5 @@ function validateForm(
 ): void {
   validateKind(scope, property, text, { kind: "text" });
   validateKnown(scope, property, text);
-  if (text === undefined || form.test(text)) return;
-  throw new ValidationError(scope, `'${property}' must be ${rule}, got ${JSON.stringify(text)}`);
+  validateForm(scope, property, text, form, rule);
 }

@@ -2,9 +2,9 @@ import { isIP } from "node:net";
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateKnown } from "../../../private/known-at-synth";
 import type { NameOptions } from "./name-options";
 import { validateTexts } from "./text-checks";
+import { shown, validateCount, validateKnown } from "../../../private/value-checks";
 
 /** The largest number of aliases that a task may have. */
 export const MOST_ALIASES = 32;
@@ -21,13 +21,13 @@ const NUMBERS = /^[\d.]+$/;
 
 /** @throws ValidationError if tasks could not be found by one of the names */
 export function validateAliases(scope: Construct, property: string, aliases: string[]): void {
-  validateCount(scope, property, aliases.length, MOST_ALIASES);
+  validateCount(scope, property, aliases, MOST_ALIASES, { unit: "names" });
   for (const alias of aliases) {
     validateHostName(scope, property, alias, LONGEST_NAME);
     if (/(?:^|\.)(?:localhost|weave\.local)$/i.test(alias)) {
       throw new ValidationError(
         scope,
-        `'${property}' must be outside the domains localhost and weave.local, got ${JSON.stringify(alias)}; choose another name`,
+        `'${property}' must be outside the domains localhost and weave.local, got ${shown(alias)}; choose another name`,
       );
     }
   }
@@ -41,14 +41,14 @@ export function validateLocalHostName(scope: Construct, property: string, name: 
 /** @throws ValidationError if one of the entries is no line of `/etc/hosts` */
 export function validateExtraHosts(scope: Construct, property: string, hosts: Record<string, string>): void {
   validateKnown(scope, property, hosts, "the object itself, its addresses may be tokens");
-  validateCount(scope, property, Object.keys(hosts).length, MOST_HOSTS);
+  validateCount(scope, property, Object.keys(hosts), MOST_HOSTS, { unit: "names" });
   validateTexts(scope, property, Object.values(hosts));
   for (const [name, address] of Object.entries(hosts)) {
     validateHostName(scope, property, name, LONGEST_NAME);
     if (Token.isUnresolved(address) || (isIP(address) !== 0 && !address.includes("%"))) continue;
     throw new ValidationError(
       scope,
-      `'${property}' must have IP addresses like "192.0.2.7", got ${JSON.stringify(address)} for ${JSON.stringify(name)}`,
+      `'${property}' must have IP addresses like "192.0.2.7", got ${shown(address)} for ${JSON.stringify(name)}`,
     );
   }
 }
@@ -62,7 +62,7 @@ export function validateNameUse(
   if (application === undefined && aliases.length > 0) {
     throw new ValidationError(
       scope,
-      `'aliases' must come with an 'application', got ${JSON.stringify(aliases)} without one; name the application whose tasks use them`,
+      `'aliases' must come with an 'application', got ${shown(aliases)} without one; name the application whose tasks use them`,
     );
   }
   const shared = { application: "name server", localHostName: "host name" };
@@ -76,11 +76,6 @@ export function validateNameUse(
   }
 }
 
-function validateCount(scope: Construct, property: string, count: number, most: number): void {
-  if (count > most)
-    throw new ValidationError(scope, `'${property}' must have at most ${most} names, got ${count}`);
-}
-
 function validateHostName(scope: Construct, property: string, name: string, longest: number): void {
   validateTexts(scope, property, [name]);
   validateKnown(scope, property, name);
@@ -89,6 +84,6 @@ function validateHostName(scope: Construct, property: string, name: string, long
   throw new ValidationError(
     scope,
     `'${property}' must use host names like "db" or "my_db.example", of at most ${longest} letters, digits, ` +
-      `hyphens, underscores and dots, with at most 63 between dots, got ${JSON.stringify(name)}`,
+      `hyphens, underscores and dots, with at most 63 between dots, got ${shown(name)}`,
   );
 }

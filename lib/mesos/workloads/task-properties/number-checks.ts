@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { Annotations, Token } from "cdktf";
 import { ValidationError } from "../../../errors";
-import { validateKnownNumber, validateWholeNumber } from "../../../private/whole-number";
+import { validateKnownNumber, validateWholeNumber } from "../../../private/value-checks";
 
 /** Refuses a number that a property cannot have, by a ValidationError. */
 type NumberCheck = (scope: Construct, property: string, value: number) => void;

@@ -1,9 +1,9 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateKnown } from "../../../private/known-at-synth";
 import { SIGNALS } from "../../../contracts/signals";
 import { validateTexts } from "./text-checks";
+import { shown, validateKnown } from "../../../private/value-checks";
 
 /** The real-time signals, as glibc and Docker name them. */
 const REAL_TIME = /^(?:RTMIN(?:\+(?:[1-9]|1[0-5]))?|RTMAX(?:-(?:[1-9]|1[0-4]))?)$/;
@@ -19,7 +19,7 @@ export function validateStopSignal(scope: Construct, property: string, signal: s
   if (/^[1-9]\d?$/.test(signal) && Number(signal) <= 64) return;
   throw new ValidationError(
     scope,
-    `'${property}' must be a signal like "SIGQUIT" or "SIGRTMIN+3", or a number from 1 to 64, got ${JSON.stringify(signal)}`,
+    `'${property}' must be a signal like "SIGQUIT" or "SIGRTMIN+3", or a number from 1 to 64, got ${shown(signal)}`,
   );
 }
 

@@ -1,12 +1,10 @@
-import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { NameOptions } from "./name-options";
 import { ClusterAccess, Protection, type ProtectionOptions } from "./protection-options";
+import { shown, validateCount } from "../../../private/value-checks";
 
 const MOST_NETWORKS = 32;
-
-const shown = (value: unknown): string => (Token.isUnresolved(value) ? "a token" : JSON.stringify(value));
 
 /** @throws ValidationError if the value is none of the enum */
 export function validateProtection(scope: IConstruct, property: string, value: Protection): void {
@@ -33,11 +31,7 @@ export function validateClusterAccess(
 
 /** @throws ValidationError if there are too many, or a name has other characters than Compose allows */
 export function validateNetworks(scope: IConstruct, property: string, names: readonly string[]): void {
-  if (names.length > MOST_NETWORKS)
-    throw new ValidationError(
-      scope,
-      `'${property}' must have at most ${MOST_NETWORKS} names, got ${names.length}`,
-    );
+  validateCount(scope, property, names, MOST_NETWORKS, { unit: "names" });
   for (const name of names.filter((one) => !/^[\w.-]{1,128}$/.test(one))) {
     throw new ValidationError(
       scope,
@@ -54,6 +48,6 @@ export function validateNetworkUse(
   if (application !== undefined || networks.length === 0) return;
   throw new ValidationError(
     scope,
-    `'networks' must come with an 'application', got ${JSON.stringify(networks)} alone; give the tasks that share them the same one`,
+    `'networks' must come with an 'application', got ${shown(networks)} alone; give the tasks that share them the same one`,
   );
 }

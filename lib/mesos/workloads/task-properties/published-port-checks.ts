@@ -2,7 +2,6 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateNetworks } from "../../../network/cidr-checks";
 import { validateKind } from "../../../private/property-kinds";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../../contracts/ports";
 import { HealthCheck } from "./health-check";
 import {
@@ -13,6 +12,7 @@ import {
   type PublishedPort,
   publishedTaskPorts,
 } from "./published-port";
+import { shown, validateWholeNumber } from "../../../private/value-checks";
 
 /** The most published ports of a task. */
 export const MOST_PORTS = 100;
@@ -31,9 +31,7 @@ export function validatePublishedPorts(scope: Construct, property: string, ports
       validateWholeNumber(scope, `${property}.${name}`, value, [1, 65535]);
     }
     if (![PortProtocol.TCP, PortProtocol.UDP].includes(protocol))
-      throw refuse(
-        `.protocol' must be PortProtocol.TCP or PortProtocol.UDP, got ${JSON.stringify(protocol)}`,
-      );
+      throw refuse(`.protocol' must be PortProtocol.TCP or PortProtocol.UDP, got ${shown(protocol)}`);
     validateKind(scope, `${property}.keepClientAddress`, published.keepClientAddress, { kind: "flag" });
     validateKind(scope, `${property}.cidrs`, cidrs, { kind: "texts", isRequired: true });
     validateNetworks(scope, `${property}.cidrs`, cidrs);

@@ -2,10 +2,10 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateKnown } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import type { TaskRoute } from "./task-route";
+import { shown, validateCount, validateForm, validateKnown } from "../../../private/value-checks";
 
 /** HAProxy keeps 4 KiB of a buffer free for new headers, and adds some itself. `accept-routes` has the same limit. */
 const HEADER_BYTES = 3000;
@@ -65,23 +65,20 @@ export function validateHeaders(scope: Construct, route: TaskRoute): void {
 
 /** @throws ValidationError if a router could not carry out one of the route's `redirects` */
 export function validateRedirects(scope: Construct, { redirects = [] }: TaskRoute): void {
-  const refuse = (name: string, rule: string, got: unknown) =>
-    new ValidationError(scope, `'routes.${name}' must be ${rule}, got ${JSON.stringify(got)}`);
   validateKind(scope, "routes.redirects", redirects, { kind: "objects" });
-  if (redirects.length > MOST_REDIRECTS)
-    throw refuse("redirects", `at most ${MOST_REDIRECTS}`, redirects.length);
+  validateCount(scope, "routes.redirects", redirects, MOST_REDIRECTS);
   for (const redirect of redirects) {
     for (const name of ["pattern", "location"] as const) {
       validateKind(scope, `routes.redirects.${name}`, redirect[name], { kind: "text", isRequired: true });
       validateKnown(scope, `routes.redirects.${name}`, redirect[name]);
     }
     const { pattern, location } = redirect;
-    if (groupsOf(pattern) === undefined) throw refuse("redirects.pattern", PATTERN_RULE, pattern);
-    if (!LOCATION.test(location))
-      throw refuse(
-        "redirects.location",
-        "a URL of at most 512 ASCII characters, without spaces and backslashes",
-        location,
+    if (groupsOf(pattern) === undefined)
+      throw new ValidationError(
+        scope,
+        `'routes.redirects.pattern' must be ${PATTERN_RULE}, got ${shown(pattern)}`,
       );
+    const rule = "a URL of at most 512 ASCII characters, without spaces and backslashes";
+    validateForm(scope, "routes.redirects.location", location, LOCATION, rule);
   }
 }

@@ -2,14 +2,19 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateNetworks } from "../../../network/cidr-checks";
-import { validateKnown } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
-import { validateWholeNumber } from "../../../private/whole-number";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
 import { validateHeaders, validateRedirects } from "./route-changes";
 import { hostOf, PathMatch, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
+import {
+  shown,
+  validateCount,
+  validateForm,
+  validateKnown,
+  validateWholeNumber,
+} from "../../../private/value-checks";
 
 const MOST_ROUTES = 100;
 
@@ -56,14 +61,12 @@ export function brokenRule(name: keyof typeof TEXTS, text: string | undefined): 
 
 /** @throws ValidationError when the router would refuse a route, or it has properties that contradict each other */
 export function validateRoutes(scope: Construct, property: string, routes: TaskRoute[]): void {
-  if (routes.length > MOST_ROUTES) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be at most ${MOST_ROUTES}, got ${routes.length}; use a wildcard name`,
-    );
-  }
+  validateCount(scope, property, routes, MOST_ROUTES, { fix: "use a wildcard name" });
   for (const route of routes) {
-    for (const name of Object.keys(TEXTS) as (keyof typeof TEXTS)[]) validateText(scope, name, route[name]);
+    for (const name of Object.keys(TEXTS) as (keyof typeof TEXTS)[]) {
+      validateKnownText(scope, name, route[name]);
+      validateForm(scope, `routes.${name}`, route[name], TEXTS[name].form, TEXTS[name].rule);
+    }
     validateKind(scope, "routes.port", route.port, { kind: "number" });
     if (route.port !== undefined) validateWholeNumber(scope, "routes.port", route.port, [1, 65535]);
     validateGuards(scope, route);
@@ -73,15 +76,6 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     validateHeaders(scope, route);
     validateCertificate(scope, route);
   }
-}
-
-function validateText(scope: Construct, name: keyof typeof TEXTS, text: string | undefined): void {
-  validateKnownText(scope, name, text);
-  if (brokenRule(name, text) === undefined) return;
-  throw new ValidationError(
-    scope,
-    `'routes.${name}' must be ${TEXTS[name].rule}, got ${JSON.stringify(text)}`,
-  );
 }
 
 function validateKnownText(scope: Construct, name: string, text: string | undefined): void {
@@ -112,10 +106,7 @@ function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: T
       "'routes.htpasswd' must not be given with 'password', got both; remove one",
     );
   if (user !== undefined && password === undefined) {
-    throw new ValidationError(
-      scope,
-      `'routes.user' must come with 'password', got ${JSON.stringify(user)} alone`,
-    );
+    throw new ValidationError(scope, `'routes.user' must come with 'password', got ${shown(user)} alone`);
   }
 }
 
@@ -159,7 +150,7 @@ function validateRedirect(scope: Construct, route: TaskRoute): void {
   if (host === hostOf(route) && port === undefined && path === "") {
     throw new ValidationError(
       scope,
-      `'routes.redirectTo' must lead away from ${titleOf(route)}, got ${JSON.stringify(redirectTo)}; ` +
+      `'routes.redirectTo' must lead away from ${titleOf(route)}, got ${shown(redirectTo)}; ` +
         "HTTP is redirected to HTTPS without that",
     );
   }

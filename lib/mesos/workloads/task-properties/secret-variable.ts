@@ -3,23 +3,14 @@ import type { Construct } from "constructs";
 import { EXACT_SECRETS } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import { validateKind } from "../../../private/property-kinds";
+import { stackVariable } from "../../../private/shared-children";
 
 /**
  * Names that Terraform refuses for a variable.
  *
  * @see https://developer.hashicorp.com/terraform/language/values/variables
  */
-const RESERVED = [
-  "count",
-  "depends_on",
-  "for_each",
-  "lifecycle",
-  "locals",
-  "provider",
-  "providers",
-  "source",
-  "version",
-];
+const RESERVED = /^(?:count|depends_on|for_each|lifecycle|locals|providers?|source|version)$/;
 
 /** A variable whose value is in neither the state nor a saved plan. */
 class SecretVariable extends TerraformVariable {
@@ -45,7 +36,7 @@ export function secretVariable(scope: Construct, name: string): TerraformVariabl
       'give the name of a variable, like "database_password"',
     );
   }
-  if (RESERVED.includes(name)) throw refuse("not be a word that Terraform reserves", "choose another one");
+  if (RESERVED.test(name)) throw refuse("not be a word that Terraform reserves", "choose another one");
   const stack = TerraformStack.of(scope);
   const declared = stack.node.tryFindChild(name) ?? new SecretVariable(stack, name);
   if (declared instanceof SecretVariable) return declared;
@@ -57,17 +48,11 @@ export function secretVariable(scope: Construct, name: string): TerraformVariabl
 
 /** The bytes of a secret as the user has given them, in base64. Its expression is that of `exactSecret`. */
 export function exactBase64(scope: Construct, value: string): string {
-  const stack = TerraformStack.of(scope);
-  let originals = stack.node.tryFindChild(EXACT_SECRETS) as TerraformVariable | undefined;
-  if (originals === undefined) {
-    originals = new TerraformVariable(stack, EXACT_SECRETS, {
-      type: "map(string)",
-      default: {},
-      sensitive: true,
-      description: "Set by cdktf-mesos: the originals of secrets whose Unicode Terraform normalizes",
-    });
-    originals.overrideLogicalId(EXACT_SECRETS);
-    originals.addOverride("ephemeral", true);
-  }
+  const originals = stackVariable(scope, EXACT_SECRETS, {
+    type: "map(string)",
+    default: {},
+    sensitive: true,
+    description: "Set by cdktf-mesos: the originals of secrets whose Unicode Terraform normalizes",
+  });
   return Token.asString(Fn.lookup(originals.value, Fn.base64encode(value), Fn.base64encode(value)));
 }

@@ -1,8 +1,6 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
-import { validateIdentifier } from "../../../private/identifier";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { validateForm, validateIdentifier, validateLiteral } from "../../../private/value-checks";
 
 /** Options for a secret that is stored in AWS. */
 export interface StoredSecretOptions {
@@ -50,11 +48,7 @@ const RULES = {
   ],
 } as const;
 
-/**
- * Refuses a name that no secret in AWS can have, and an invalid `field` or `keyArn`.
- *
- * @throws ValidationError naming the property, the value and the rule
- */
+/** Refuses a name that no secret in AWS can have, and an invalid `field` or `keyArn`. */
 export function validateStoredSecret(
   scope: Construct,
   property: string,
@@ -62,15 +56,8 @@ export function validateStoredSecret(
 ): void {
   refuseUnknownProperties(scope, "StoredSecretOptions", others, `${property}.`);
   const [form, rule] = RULES[service];
-  if (!Token.isUnresolved(id) && !form.test(id)) {
-    throw new ValidationError(scope, `'${property}' must be ${rule}, got ${JSON.stringify(id)}`);
-  }
-  if (field !== undefined && (Token.isUnresolved(field) || !/^[ -[\]-~]+$/.test(field))) {
-    const got = Token.isUnresolved(field) ? "a token" : JSON.stringify(field);
-    throw new ValidationError(
-      scope,
-      `'${property}.field' must be printable ASCII without backslashes, known at synth, got ${got}`,
-    );
-  }
-  if (keyArn !== undefined) validateIdentifier(scope, `${property}.keyArn`, keyArn);
+  validateForm(scope, property, id, form, rule);
+  const fieldRule = "printable ASCII without backslashes, known at synth";
+  validateLiteral(scope, `${property}.field`, field, /^[ -[\]-~]+$/, fieldRule);
+  validateIdentifier(scope, `${property}.keyArn`, keyArn);
 }

@@ -207,13 +207,10 @@ function startCycles(tasks: readonly LinkedTask[]): LinkedTask[][] {
   const visit = (task: LinkedTask, path: readonly LinkedTask[]): void => {
     if (path.includes(task)) cycles.push(path.slice(path.indexOf(task)));
     if (path.includes(task) || done.has(task)) return;
-    for (const target of startTargets(task, byName)) visit(target, [...path, task]);
+    for (const target of awaitedBy(task).flatMap((name) => byName.get(name) ?? []))
+      visit(target, [...path, task]);
     done.add(task);
   };
   tasks.forEach((task) => visit(task, []));
   return cycles;
-}
-
-function startTargets(task: LinkedTask, byName: ReadonlyMap<string, LinkedTask>): LinkedTask[] {
-  return awaitedBy(task).flatMap((name) => byName.get(name) ?? []);
 }

@@ -2,10 +2,8 @@ import type { Construct } from "constructs";
 import type { ContainerSpec } from "../../../contracts/container-spec";
 import { MOST_REPLICAS } from "../../../contracts/definition-format";
 import type { TaskVersion } from "../../../contracts/task-spec";
-import { validateKnown } from "../../../private/known-at-synth";
 import type { KindOf } from "../../../private/property-kinds";
 import { validateDefaultsVersion } from "./defaults-version";
-import { validateFlag } from "./flag-check";
 import { validateGroupName } from "../placement/groups";
 import { validateCapabilities, validateUlimits } from "./limit-checks";
 import type { FilesArchive } from "./files-archive";
@@ -30,6 +28,7 @@ import {
   validateVariables,
 } from "./text-checks";
 import { UpdateStrategy } from "./update-strategy";
+import { validateFlag, validateKnown } from "../../../private/value-checks";
 
 /** Default time limit for the start of a task, in seconds. */
 export const DEFAULT_START_TIMEOUT_SEC = 600;

@@ -107,11 +107,7 @@ export class TaskSecret {
   ) {}
 }
 
-/**
- * Checks the secrets of a task, by the names of their variables. Errors leave out the values, because many people may read the output.
- *
- * @throws ValidationError naming the secret and the rule
- */
+/** Checks the secrets of a task, by the names of their variables. Errors leave out the values, because many people may read the output. */
 export function validateSecrets(
   scope: Construct,
   property: string,

@@ -1,7 +1,6 @@
 import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateKnownList } from "../../../private/known-at-synth";
 import { givenDependencies } from "../../../private/own-dependencies";
 import { validateKind } from "../../../private/property-kinds";
 import { validateMemoryLimit } from "./limit-checks";
@@ -11,7 +10,6 @@ import { validateCpus } from "./number-checks";
 import { validatePlainMesosUse } from "./plain-mesos";
 import { validateNetworkUse } from "./protection-checks";
 import { withPublishedPorts } from "./published-port-checks";
-import { validateRoleKind, validateRoleUse } from "./role-checks";
 import { withRoutes } from "./route-checks";
 import { validateAutoscalingUse } from "./task-autoscaling";
 import {
@@ -25,6 +23,8 @@ import {
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
 import { withUploads } from "../volumes/uploads/upload-users";
+import { shown, validateKnownList } from "../../../private/value-checks";
+import { type ContainerOptions } from "./container-options";
 
 const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskProps, TaskRule<unknown>][];
 
@@ -32,7 +32,6 @@ const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskP
  * Checks the props of a task and applies their defaults.
  *
  * @param amend changes the task once each property is valid, before the rules about several of them
- * @throws ValidationError naming the property, the value and the rule
  */
 export function taskSpec(
   scope: Construct,
@@ -42,7 +41,9 @@ export function taskSpec(
   const dependsOn = props.dependsOn && givenDependencies(scope, props.dependsOn);
   validateRoleKind(scope, props);
   for (const [name, rule] of RULES) if (name !== "dependsOn") validateKind(scope, name, props[name], rule);
-  validateKnownLists(scope, props);
+  // The task would get the text of a token instead of the list.
+  for (const [name, { kind }] of RULES)
+    if (["texts", "numbers", "objects"].includes(kind)) validateKnownList(scope, name, props[name]);
   validateStack(scope, props);
   validateOneCommand(scope, props);
   validateOneOrigin(scope, props);
@@ -71,13 +72,6 @@ export function withDefaults(props: MesosTaskProps & WithContainer): CompleteTas
     isPlainMesos,
     container: props[CONTAINER] ?? {},
   } as CompleteTask;
-}
-
-/** Refuses lists that are tokens: the task would get the text of the token instead of the list. */
-function validateKnownLists(scope: Construct, props: MesosTaskProps): void {
-  for (const [property, { kind }] of RULES) {
-    if (["texts", "numbers", "objects"].includes(kind)) validateKnownList(scope, property, props[property]);
-  }
 }
 
 /**
@@ -112,7 +106,37 @@ function validateOneOrigin(scope: Construct, { environment = {}, secrets = {} }:
   if (twice !== undefined) {
     throw new ValidationError(
       scope,
-      `'secrets' must have other names than 'environment', got ${JSON.stringify(twice)} in both`,
+      `'secrets' must have other names than 'environment', got ${shown(twice)} in both`,
     );
   }
+}
+
+/** Variables from which AWS SDKs would take other credentials than those of the role. */
+const CREDENTIALS =
+  /^AWS_(?:ACCESS_KEY(?:_ID)?|SECRET_(?:ACCESS_)?KEY|SESSION_TOKEN|WEB_IDENTITY_TOKEN_FILE)$/;
+
+/** @throws ValidationError if a task has another kind of role, such as an ARN or an `IamRole` */
+function validateRoleKind(scope: Construct, { role }: Pick<ContainerOptions, "role">): void {
+  if (role !== undefined && typeof role?._bind !== "function") {
+    throw new ValidationError(
+      scope,
+      "'role' must be a TaskRole, got something else; for an existing role, use TaskRole.fromRoleArn",
+    );
+  }
+}
+
+/** @throws ValidationError if a task has variables that would take the place of its role */
+function validateRoleUse(scope: Construct, { role, environment = {}, secrets = {} }: ContainerOptions): void {
+  const variables = { ...environment, ...secrets };
+  if (role === undefined) return;
+  // SDKs ignore an empty key, so a program can blank that of an image or a Compose file.
+  const others = Object.keys(variables).filter(
+    (name) => name.startsWith("AWS_CONTAINER_") || (CREDENTIALS.test(name) && variables[name] !== ""),
+  );
+  if (others.length === 0) return;
+  throw new ValidationError(
+    scope,
+    `'role' must be the task's only source of AWS credentials, got also ${others.join(", ")}, which AWS SDKs would prefer; ` +
+      `remove those variables, or blank the keys of a Compose file with environment: { NAME: "" }`,
+  );
 }

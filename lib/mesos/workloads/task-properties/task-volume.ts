@@ -1,13 +1,12 @@
 import { posix } from "node:path";
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { MOST_VOLUMES } from "../../../contracts/fill-request";
 import { ValidationError } from "../../../errors";
-import { validateKnown } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
 import { UpdateStrategy } from "./update-strategy";
 import { replicasProperty } from "../placement/demand";
+import { shown, validateCount, validateFlag, validateKnown } from "../../../private/value-checks";
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {
@@ -61,9 +60,7 @@ const MOUNTED = ["/dev", "/proc", "/sys", "/mnt/mesos", "/etc/hosts", "/etc/host
 
 /** @throws ValidationError when an entry has no volume, or a path at which none can be mounted */
 export function validateVolumes(scope: Construct, property: string, volumes: TaskVolume[]): void {
-  if (volumes.length > MOST_VOLUMES) {
-    throw new ValidationError(scope, `'${property}' must be at most ${MOST_VOLUMES}, got ${volumes.length}`);
-  }
+  validateCount(scope, property, volumes, MOST_VOLUMES);
   for (const { volume, path, subPath, allowConcurrentWriters = false } of volumes) {
     if ((volume as Partial<IVolume> | undefined)?._place === undefined) {
       throw new ValidationError(
@@ -73,16 +70,7 @@ export function validateVolumes(scope: Construct, property: string, volumes: Tas
     }
     validateMountPath(scope, `${property}.path`, path);
     if (subPath !== undefined) validateSubPath(scope, `${property}.subPath`, subPath);
-    // A token or the text "false" would count as true.
-    if (typeof (allowConcurrentWriters as unknown) !== "boolean") {
-      const got = Token.isUnresolved(allowConcurrentWriters)
-        ? "a token"
-        : JSON.stringify(allowConcurrentWriters);
-      throw new ValidationError(
-        scope,
-        `'${property}.allowConcurrentWriters' must be true or false, got ${got}`,
-      );
-    }
+    validateFlag(scope, `${property}.allowConcurrentWriters`, allowConcurrentWriters);
   }
 }
 
@@ -96,7 +84,7 @@ export function validateMountPath(
   validateKind(scope, property, path, { kind: "text", isRequired: true });
   validateKnown(scope, property, path);
   const refuse = (rule: string) =>
-    new ValidationError(scope, `'${property}' must ${rule}, got ${JSON.stringify(path)}`);
+    new ValidationError(scope, `'${property}' must ${rule}, got ${shown(path)}`);
   if (!isPlainPath(path)) {
     throw refuse(`be ${example}, of at most 255 characters, without "..", "." or a final slash`);
   }
@@ -118,7 +106,7 @@ function validateSubPath(
   throw new ValidationError(
     scope,
     `'${property}' must be a folder like "uploads/images", of at most 254 characters, without "..", "." or a slash at either end, ` +
-      `got ${JSON.stringify(subPath)}; ${fix}`,
+      `got ${shown(subPath)}; ${fix}`,
   );
 }
 
@@ -136,11 +124,7 @@ function isPlainPath(path: string): boolean {
   return path.length <= 255 && /^(?:\/[^/\p{Cc}\p{Cs}]+)+$/u.test(path) && posix.normalize(path) === path;
 }
 
-/**
- * Refuses settings with which two replicas could write to a volume unasked, or could never both run on its agent.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
+/** Refuses settings with which two replicas could write to a volume unasked, or could never both run on its agent. */
 export function validateVolumeUse(scope: Construct, task: Replicated): void {
   const { volumes, replicas, updateStrategy, spread, hostPorts } = task;
   if (volumes.length === 0 || (replicas === 1 && updateStrategy !== UpdateStrategy.START_FIRST)) return;

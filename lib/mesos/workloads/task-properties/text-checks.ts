@@ -2,6 +2,7 @@ import { Token } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { DOCKER_IMAGE, imageNameHint } from "../../../private/docker-image";
+import { shown, validateForm, validateLiteral } from "../../../private/value-checks";
 
 /**
  * Longest text a task may have as an argument or variable, in bytes. Linux allows 128 KiB, which include the name of
@@ -16,14 +17,9 @@ export const VARIABLE_NAME = /^[!-<>-~]+$/;
 
 /** @throws ValidationError if tasks could not be found in DNS by this name */
 export function validateTaskName(scope: IConstruct, taskName: string, property = "taskName"): void {
-  if (Token.isUnresolved(taskName) || !/^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(taskName)) {
-    const got = Token.isUnresolved(taskName) ? "a token" : JSON.stringify(taskName);
-    throw new ValidationError(
-      scope,
-      `'${property}' must be a DNS label, at most 63 lower-case letters, digits and hyphens that begin with a letter ` +
-        `and do not end in a hyphen, got ${got}`,
-    );
-  }
+  const rule =
+    "a DNS label, at most 63 lower-case letters, digits and hyphens that begin with a letter and do not end in a hyphen";
+  validateLiteral(scope, property, taskName, /^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/, rule);
 }
 
 /** @throws ValidationError if no image can have this name */
@@ -31,7 +27,7 @@ export function validateImage(scope: Construct, property: string, image: string)
   if (!Token.isUnresolved(image) && !DOCKER_IMAGE.test(image)) {
     throw new ValidationError(
       scope,
-      `'${property}' must be a Docker image like "weaveworksdemos/catalogue:0.3.5", got ${JSON.stringify(image)}${imageNameHint(image)}`,
+      `'${property}' must be a Docker image like "weaveworksdemos/catalogue:0.3.5", got ${shown(image)}${imageNameHint(image)}`,
     );
   }
 }
@@ -49,11 +45,8 @@ export function validateProgram(scope: Construct, property: string, command: str
 
 /** @throws ValidationError if no image can have this user */
 export function validateUser(scope: Construct, property: string, user: string): void {
-  if (Token.isUnresolved(user) || /^[A-Za-z0-9_][\w.-]*\$?(?::[A-Za-z0-9_][\w.-]*)?$/.test(user)) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be a user like "app", "1000" or "app:web", got ${JSON.stringify(user)}`,
-  );
+  const form = /^[A-Za-z0-9_][\w.-]*\$?(?::[A-Za-z0-9_][\w.-]*)?$/;
+  validateForm(scope, property, user, form, 'a user like "app", "1000" or "app:web"');
 }
 
 /** @throws ValidationError if an environment variable cannot have one of the names or values */
@@ -66,42 +59,18 @@ export function validateVariables(
   if (bad !== undefined) {
     throw new ValidationError(
       scope,
-      `'${property}' must have names of ASCII characters without blanks and "=", got ${JSON.stringify(bad)}`,
+      `'${property}' must have names of ASCII characters without blanks and "=", got ${shown(bad)}`,
     );
   }
   validateTexts(scope, property, Object.values(variables));
 }
 
-/** @throws ValidationError if a shell could not read a variable with one of the names */
-export function validateVariableNames(scope: Construct, property: string, variables: object): void {
-  for (const name of Object.keys(variables)) {
-    if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must have names of letters, digits and underscores, got ${JSON.stringify(name)}`,
-      );
-    }
-  }
-}
-
-/**
- * Refuses texts that Terraform may write differently, such as letters with accents.
- *
- * @throws ValidationError naming the property and the text
- */
+/** Refuses texts that Terraform may write differently, such as letters with accents. */
 export function validatePlainText(scope: Construct, property: string, text: string): void {
-  if (Token.isUnresolved(text) || /^[ -~]{0,255}$/.test(text)) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be at most 255 printable ASCII characters, got ${JSON.stringify(text)}`,
-  );
+  validateForm(scope, property, text, /^[ -~]{0,255}$/, "at most 255 printable ASCII characters");
 }
 
-/**
- * Refuses texts that cannot reach a process: arguments and variables end at a NUL, and Mesos reads UTF-8.
- *
- * @throws ValidationError naming the property and the text
- */
+/** Refuses texts that cannot reach a process: arguments and variables end at a NUL, and Mesos reads UTF-8. */
 export function validateTexts(scope: Construct, property: string, texts: readonly string[]): void {
   // Nobody checks the types of a program in JavaScript: { PORT: 80 }.
   const [other] = texts.filter((text: unknown) => typeof text !== "string").map(nameOf);
@@ -115,7 +84,7 @@ export function validateTexts(scope: Construct, property: string, texts: readonl
   if (bad !== undefined) {
     throw new ValidationError(
       scope,
-      `'${property}' must not contain NUL characters or unpaired surrogates, got ${JSON.stringify(bad)}`,
+      `'${property}' must not contain NUL characters or unpaired surrogates, got ${shown(bad)}`,
     );
   }
   const long = texts.find((text) => Buffer.byteLength(text) > LONGEST_TEXT_BYTES);

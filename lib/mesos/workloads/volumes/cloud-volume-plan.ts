@@ -1,12 +1,11 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { Machine } from "../../../machine/machine";
 import { sha256 } from "../../../contracts/hash";
 import { validateKinds } from "../../../private/property-kinds";
-import { validateWholeNumber } from "../../../private/whole-number";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { VolumeProps } from "./volume";
+import { shown, validateWholeNumber } from "../../../private/value-checks";
 
 /** An agent on AWS that Terraform knows, so it can hold volumes. */
 export interface CloudAgent {
@@ -40,7 +39,6 @@ const MOST_DISKS = 20;
  * Checks a volume, and applies its defaults.
  *
  * @param others the volumes that the cluster has so far, by name
- * @throws ValidationError naming the property, the value and the fix
  */
 export function planCloudVolume(
   scope: Construct,
@@ -116,7 +114,7 @@ function agentOf(
   if (members.length === 0) {
     throw refuse(
       "agentGroup",
-      `be a group that addAgentGroup has added before, got ${quoted(agentGroup)}; agents whose number AWS changes hold no volumes`,
+      `be a group that addAgentGroup has added before, got ${shown(agentGroup)}; agents whose number AWS changes hold no volumes`,
     );
   }
   const found = members[agent - 1];
@@ -156,7 +154,7 @@ function validateDeviceName(
   refuse: Refuse,
 ): void {
   if (!DEVICE_NAMES.includes(deviceName)) {
-    throw refuse("deviceName", `be one from "/dev/xvdaa" to "/dev/xvddx", got ${quoted(deviceName)}`);
+    throw refuse("deviceName", `be one from "/dev/xvdaa" to "/dev/xvddx", got ${shown(deviceName)}`);
   }
   const owner = (device: string) => beside.find(([, { disk }]) => disk?.deviceName === device)?.[0];
   if (owner(deviceName) === undefined) return;
@@ -165,8 +163,4 @@ function validateDeviceName(
     `differ from that of "${owner(deviceName)}" on the same agent, got "${deviceName}" for both; ` +
       `set it to "${DEVICE_NAMES.find((device) => owner(device) === undefined)}" for the one that is not deployed yet`,
   );
-}
-
-function quoted(text: string | undefined): string {
-  return Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
 }

@@ -1,10 +1,4 @@
-import {
-  dependable,
-  type LocalExecProvisioner,
-  type Postcondition,
-  TerraformStack,
-  TerraformVariable,
-} from "cdktf";
+import { dependable, type LocalExecProvisioner, type Postcondition } from "cdktf";
 import type { Construct } from "constructs";
 import { VOLUME_SOURCES } from "../../../contracts/terraform-names";
 import { keepValue } from "../../../private/kept-value";
@@ -20,6 +14,7 @@ import {
   Volumes,
   type VolumesProps,
 } from "./volumes";
+import { stackVariable } from "../../../private/shared-children";
 
 /** Properties for `CloudVolumes`. */
 export interface CloudVolumesProps extends VolumesProps {
@@ -62,7 +57,9 @@ export class CloudVolumes extends Volumes {
     const agent = this.agent(machine.declared.part, host);
     const place = { cluster, host: machine.declared.part, agentGroup, agent, offered: agent.offered };
     const volume = new PlacedVolume(this, name, this.props.clusterName, place);
-    declareSources(TerraformStack.of(this));
+    const description =
+      "Set by cdktf-mesos renew, replace and restore, for the volumes whose data they take care of";
+    stackVariable(this, VOLUME_SOURCES, { type: "map(string)", default: {}, nullable: false, description });
     const { disk } = plan;
     const own =
       disk === undefined
@@ -172,18 +169,6 @@ interface RecordProps {
   readonly checks: readonly Postcondition[];
   /** Error message for a plan with another carrier. */
   readonly loss: string;
-}
-
-/** Declares the variable, which all clusters of a stack share. */
-function declareSources(stack: TerraformStack): void {
-  if (stack.node.tryFindChild(VOLUME_SOURCES) !== undefined) return;
-  new TerraformVariable(stack, VOLUME_SOURCES, {
-    type: "map(string)",
-    default: {},
-    nullable: false,
-    description:
-      "Set by cdktf-mesos renew, replace and restore, for the volumes whose data they take care of",
-  }).overrideLogicalId(VOLUME_SOURCES);
 }
 
 /**

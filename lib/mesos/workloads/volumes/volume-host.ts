@@ -1,19 +1,14 @@
 import { join, resolve } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import {
-  dependable,
-  type ITerraformDependable,
-  Lazy,
-  type RemoteExecProvisioner,
-  type TerraformAsset,
-} from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, type TerraformAsset } from "cdktf";
 import { Construct } from "constructs";
 import { BACKUP_RESOURCE } from "../../../contracts/backup-job";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
-import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import { onNode, remote, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { childOf } from "../../../private/shared-children";
 
 /** Properties for `VolumeHost`. */
 export interface VolumeHostProps {
@@ -154,12 +149,7 @@ export class VolumeHost extends Construct {
   }
 }
 
-function remote(...commands: string[]): RemoteExecProvisioner {
-  return { type: "remote-exec", inline: ["set -eu", ...commands] };
-}
-
 /** The one copy of the files that all hosts of a cluster get. */
 function sharedFiles(scope: Construct, id: string, folder: string): TerraformAsset {
-  const found = scope.node.tryFindChild(id) as TerraformAsset | undefined;
-  return found ?? scriptDirectory(scope, id, resolve(__dirname, folder));
+  return childOf(scope, id, () => scriptDirectory(scope, id, resolve(__dirname, folder)));
 }

@@ -1,4 +1,4 @@
-import { dependable, type ITerraformDependable, Lazy, TerraformOutput, Token } from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, TerraformOutput } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import type { VolumeOutput } from "../../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../../contracts/terraform-names";
@@ -9,12 +9,12 @@ import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
+import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
 import type { VolumeRelease } from "../../../contracts/deploy-steps";
-import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { IVolume, VolumeOptions, VolumePlace } from "./volume";
 import { VolumeHost } from "./volume-host";
+import { shown } from "../../../private/value-checks";
 
 /** Name of the volume in which tasks keep the data of their images' `VOLUME`. */
 export const IMAGE_VOLUMES = "image-volumes";
@@ -29,15 +29,11 @@ export interface OwnVolumeOptions extends VolumeOptions {
 }
 
 /** Properties for `Volumes`. */
-export interface VolumesProps {
-  readonly clusterName: string;
-  readonly ssh: ResolvedSshAccess;
+export interface VolumesProps extends ClusterBasics {
   /** The resource that is created first of the whole cluster, and destroyed last. */
   readonly first: TerraformData;
   /** Resources that exist once the machines are a cluster. */
   readonly ready: readonly ITerraformDependable[];
-  /** Whether the machines are gone for good. If so, a destroy does not contact them. */
-  readonly forget: boolean;
 }
 
 /** A volume, with what its removal and the command `cdktf-mesos` need to know. */
@@ -136,10 +132,9 @@ export abstract class Volumes extends Construct {
     for (const flag of ["deleteOnRemoval", "useKeptData", "startEmpty"] as const) {
       const value: unknown = options[flag] ?? false;
       if (typeof value === "boolean") continue;
-      const got = Token.isUnresolved(value) ? "a token" : JSON.stringify(value);
       throw new ValidationError(
         cluster,
-        `'${flag}' of the volume "${name}" must be true or false, got ${got}`,
+        `'${flag}' of the volume "${name}" must be true or false, got ${shown(value)}`,
       );
     }
     if (options.useKeptData === true && options.startEmpty === true) {

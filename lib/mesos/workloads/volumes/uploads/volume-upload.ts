@@ -19,7 +19,6 @@ import { bundledLibrary } from "../../../../machine/programs";
 import { sha256 } from "../../../../contracts/hash";
 import { terraformLiteral } from "../../../../private/terraform-literal";
 import { withMetadata } from "../../../../private/with-metadata";
-import { machineList } from "../../../ssh/host-keys";
 import { localStep, stepAccess } from "../../../ssh/step";
 import type { MountedUploads } from "../../../../contracts/deploy-steps";
 import { instanceIdOf } from "../../../ssh/mesos-host";
@@ -131,15 +130,6 @@ export class VolumeUpload extends Construct {
       access: stepAccess(this.agent.ssh, [this.agent.machine]),
       folders: [this.path],
       run: "${plantimestamp()}",
-    };
-  }
-
-  /** Variables for the script `upload-files`. The time of the plan tells one deploy from the next. */
-  public get environment(): Record<string, string> {
-    return {
-      MESOS_UPLOADS_HOST: machineList([this.agent.machine]),
-      MESOS_UPLOADS_RUN: "${plantimestamp()}",
-      SSH_TIMEOUT_SEC: `${this.agent.ssh.connectTimeoutSec}`,
     };
   }
 

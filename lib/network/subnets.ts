@@ -1,5 +1,5 @@
-import { Eip as AwsEip } from "@cdktf/provider-aws/lib/eip";
 import { NatGateway as AwsNatGateway } from "@cdktf/provider-aws/lib/nat-gateway";
+import { Eip as AwsEip } from "@cdktf/provider-aws/lib/eip";
 import { Route as AwsRoute } from "@cdktf/provider-aws/lib/route";
 import { RouteTable as AwsRouteTable } from "@cdktf/provider-aws/lib/route-table";
 import type { ITerraformDependable } from "cdktf";
@@ -7,14 +7,61 @@ import { Construct } from "constructs";
 import { tags } from "../private/tags";
 import { ZoneSubnet } from "./zone-subnet";
 
-/** Properties for `PrivateSubnets`. */
-export interface PrivateSubnetsProps {
+/** The subnets of one kind. */
+export interface SubnetsProps {
   readonly owner: string;
   readonly vpcId: string;
   /** Names of the availability zones. */
   readonly zones: string[];
   /** CIDR ranges of the subnets, one per zone. */
   readonly cidrs: string[];
+}
+
+/** One public subnet per zone, with a route to the internet. Machines get a public address only if they request one. */
+export class PublicSubnets extends Construct {
+  public readonly subnetIds: string[];
+  public readonly routeTableId: string;
+  public readonly internetAccess: ITerraformDependable[];
+  public readonly zones: ZoneSubnet[];
+
+  constructor(scope: Construct, id: string, props: SubnetsProps, gatewayId: string) {
+    super(scope, id);
+    const table = new AwsRouteTable(this, "RouteTable", {
+      vpcId: props.vpcId,
+      tags: tags(props.owner, "public"),
+    });
+    const route = new AwsRoute(this, "InternetRoute", {
+      routeTableId: table.id,
+      destinationCidrBlock: "0.0.0.0/0",
+      gatewayId,
+    });
+    this.zones = props.zones.map((_, index) => zoneSubnet(this, "public", props, index, table.id));
+    this.subnetIds = this.zones.map(({ subnetId }) => subnetId);
+    this.routeTableId = table.id;
+    this.internetAccess = [route, ...this.zones.map(({ association }) => association)];
+  }
+}
+
+function zoneSubnet(
+  scope: Construct,
+  kind: string,
+  props: SubnetsProps,
+  index: number,
+  routeTableId: string,
+) {
+  const [zone, cidr] = [props.zones[index] as string, props.cidrs[index] as string];
+  const own = tags(props.owner, `${kind}-${index + 1}`);
+  return new ZoneSubnet(scope, `Zone${index + 1}`, {
+    vpcId: props.vpcId,
+    zone,
+    cidr,
+    routeTableId,
+    tags: own,
+  });
+}
+
+/** Properties for `PrivateSubnets`. */
+export interface PrivateSubnetsProps extends SubnetsProps {
   /** Ids of the public subnets that get a NAT gateway: none, the first one, or one per zone. */
   readonly natSubnetIds: string[];
   /** Resources that must exist before a NAT gateway can reach the internet. */
@@ -31,9 +78,7 @@ export class PrivateSubnets extends Construct {
   constructor(scope: Construct, id: string, props: PrivateSubnetsProps) {
     super(scope, id);
     const gateways = props.natSubnetIds.map((subnetId, index) => this.createGateway(subnetId, index, props));
-    props.zones.forEach((zone, index) =>
-      this.createZone(zone, index, gateways[Math.min(index, gateways.length - 1)], props),
-    );
+    for (const index of props.zones.keys()) this.createZone(index, gateways[index] ?? gateways[0], props);
   }
 
   private createGateway(subnetId: string, index: number, props: PrivateSubnetsProps): AwsNatGateway {
@@ -51,21 +96,10 @@ export class PrivateSubnets extends Construct {
     });
   }
 
-  private createZone(
-    zone: string,
-    index: number,
-    gateway: AwsNatGateway | undefined,
-    props: PrivateSubnetsProps,
-  ): void {
+  private createZone(index: number, gateway: AwsNatGateway | undefined, props: PrivateSubnetsProps): void {
     const zoneTags = tags(props.owner, `private-${index + 1}`);
     const table = new AwsRouteTable(this, `RouteTable${index + 1}`, { vpcId: props.vpcId, tags: zoneTags });
-    const subnet = new ZoneSubnet(this, `Zone${index + 1}`, {
-      vpcId: props.vpcId,
-      zone,
-      cidr: props.cidrs[index] as string,
-      routeTableId: table.id,
-      tags: zoneTags,
-    });
+    const subnet = zoneSubnet(this, "private", props, index, table.id);
     this.zones.push(subnet);
     this.subnetIds.push(subnet.subnetId);
     this.routeTableIds.push(table.id);

@@ -1,4 +1,4 @@
-import { isPlainText } from "../../lib/contracts/plain-text";
+import { isPlainText } from "../../../../cli/deploy/summary/plain-text";
 
 test.each([
   ["LEVEL", "debug"],

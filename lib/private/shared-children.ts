@@ -1,0 +1,30 @@
+/** Constructs that several others share, and that the first of them creates. */
+import { TerraformStack, TerraformVariable, type TerraformVariableConfig } from "cdktf";
+import type { IConstruct } from "constructs";
+
+/** The child with an id. */
+export function childOf<Child extends IConstruct>(
+  { node }: IConstruct,
+  id: string,
+  create: (id: string) => Child,
+): Child {
+  return (node.tryFindChild(id) as Child | undefined) ?? create(id);
+}
+
+/** A variable for a text that only some commands set. */
+export const OPTIONAL_TEXT = { type: "string", default: "", nullable: false } as const;
+
+/** The variable with exactly this name in the stack of a construct. A sensitive one is also ephemeral. */
+export function stackVariable(
+  scope: IConstruct,
+  name: string,
+  config: TerraformVariableConfig,
+): TerraformVariable {
+  const stack = TerraformStack.of(scope);
+  return childOf(stack, name, () => {
+    const variable = new TerraformVariable(stack, name, config);
+    variable.overrideLogicalId(name);
+    if (config.sensitive) variable.addOverride("ephemeral", true);
+    return variable;
+  });
+}
