@@ -137,7 +137,7 @@ const WIRING = [
   "**/system/**",
   "**/main.ts",
   "machines/agent/*/index.ts",
-  "machines/launcher/commands/*/index.ts",
+  "machines/launcher/{commands/index,api/handlers}.ts",
 ];
 
 const launcherImports = (...patterns) => ({

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdktf";
-import { withOwnImageVolumes } from "../../machines/launcher/services/image-volumes";
 import { ComposeApplication, ComposeMount, type ComposeServiceOptions, UpdateStrategy } from "../../lib";
+import { withOwnImageVolumes } from "../../machines/launcher/services/volume-mounts";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
 import { declare, inspect } from "./application";

@@ -1,12 +1,11 @@
 import type { Launcher, Part } from "../../machines/launcher/daemon/part";
-import type { TopicWriter } from "../../machines/launcher/feed/topic-writer";
-import type { Rows } from "../../machines/runtime/feed/table";
+import type { TopicWriter } from "../../machines/launcher/feed/broadcast";
 import { readServices } from "../../machines/launcher/model/declared";
+import { applicationsFolder, namesPart } from "../../machines/launcher/names/publisher";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../machines/runtime/feed/network-tables";
+import type { Rows } from "../../machines/runtime/feed/table";
 import { LABELS } from "../../machines/runtime/model/definition";
 import { viewOf } from "../../machines/runtime/model/view";
-import { applicationsFolder } from "../../machines/launcher/names/name-files";
-import { namesPart } from "../../machines/launcher/names/publisher";
-import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../machines/runtime/feed/network-tables";
 import { definitionOf, frameworkJson, masterState, taskJson } from "./support/mesos-state";
 import { TestHost } from "./support/test-host";
 

@@ -1,6 +1,7 @@
 /** The wiring of a start. Its rules are in `machines/agent/start`. */
 import * as fs from "node:fs";
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
+import { MISFIT_FILE } from "../../lib/contracts/image-settings";
 import { IS_ROOT, printed, TestContainer } from "./test-container";
 
 const MIB = 2 ** 20;
@@ -186,4 +187,11 @@ it("Node gets its snapshot only while that has the time of its library", () => {
   };
 
   expect([1000, 2000, 3000].map(optionsWith)).toEqual([false, true, false]);
+});
+
+it("a task that does not fit its image leaves the reason in its sandbox, for the launcher", () => {
+  const { status, stderr } = container.start({ spec: { user: "nobody" } });
+
+  expect([status, `${container.read(`sandbox/${MISFIT_FILE}`)}\n`]).toEqual([1, stderr]);
+  expect(stderr).toContain("the image has no 'nobody' in /etc/passwd");
 });

@@ -38,3 +38,6 @@ export function isKeepable(path: string): boolean {
 export function isTemporary(path: string): boolean {
   return /^\/tmp$|^(?:\/var)?\/run(?:\/|$)/.test(path);
 }
+
+/** The file in a task's sandbox that says why its settings do not fit its image, with the fix. Another try would fail too. */
+export const MISFIT_FILE = "image-misfit";

@@ -2,3 +2,6 @@
 
 /** In the message of a task whose image its registry does not have. Some registries answer the same for a private image. */
 export const NO_SUCH_IMAGE = "has no such image";
+
+/** Begins the reason in the message of a task whose image is for another processor. */
+export const WRONG_MACHINE = "the image is for";

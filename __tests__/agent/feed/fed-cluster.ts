@@ -2,7 +2,7 @@ import { LauncherProcess } from "../../../machines/launcher/daemon/process";
 import { Feed } from "../../../machines/launcher/feed/feed";
 import type { MasterState } from "../../../machines/runtime/model/mesos-json";
 import type { Policy } from "../../../machines/launcher/protection/policies";
-import { ALL_POLICIES, protectionPart } from "../../../machines/launcher/protection/publisher";
+import { ALL_POLICIES, ProtectionPublisher } from "../../../machines/launcher/protection/publisher";
 import type { Clock, Connection, Host, Network } from "../../../machines/runtime/system/ports";
 import { MemoryNetwork } from "../../launcher/support/memory-network";
 import { agentJson, frameworkJson, masterState, taskJson } from "../../launcher/support/mesos-state";
@@ -46,7 +46,7 @@ export class FedCluster {
     master.mesos.state = async () => (this.stale.has(address) ? this.stale.get(address) : this.state());
     const launcher = new LauncherProcess({ ...(master as Host), ...runtime, address });
     const feed = new Feed(launcher);
-    launcher.start([protectionPart(launcher, feed.topics.network), feed]);
+    launcher.start([new ProtectionPublisher(launcher, feed.topics.network), feed]);
     this.launchers.set(address, launcher);
   }
 

@@ -1,6 +1,6 @@
-import { plainLine } from "../../../machines/launcher/events/event";
-import { oneLine } from "../../../machines/launcher/jobs/runs";
 import { printable } from "../../../client/terminal/printable";
+import { plainLine } from "../../../machines/launcher/events/changes";
+import { oneLine } from "../../../machines/launcher/jobs/runs";
 
 it.each([
   ["colours", "\u001b[1;31ma\u001b[m b"],

@@ -1,6 +1,6 @@
-import { assignmentsFile, servedFile } from "../../../machines/launcher/addresses/address-files";
+import { assignmentsFile, servedFile } from "../../../machines/launcher/addresses/address-book";
 import { derivedAddress } from "../../../machines/launcher/addresses/assignments";
-import { addressesPart } from "../../../machines/launcher/addresses/publisher";
+import { AddressPublisher } from "../../../machines/launcher/addresses/publisher";
 import type { Part } from "../../../machines/launcher/daemon/part";
 import { amendmentFile } from "../../../machines/launcher/model/amendment";
 import { noteRemoval } from "../../../machines/launcher/model/removals";
@@ -27,7 +27,7 @@ class Master extends ScriptedLauncher {
   public leaving = new Set<string>();
   public rows?: Rows<unknown>;
   public served: string[] = [];
-  public part: Part = addressesPart(this, this);
+  public part: Part = new AddressPublisher(this, this);
   public set = (_: string, rows?: Rows<unknown>): void => void (this.rows = rows);
   public setServed = (frameworks: ReadonlySet<string>): void => void (this.served = [...frameworks]);
 
@@ -154,7 +154,7 @@ describe("the address", () => {
     master.host.mesos.read = async () => `other ${address} 1\n`;
     await master.see();
     noteRemoval(master.host, "other", []);
-    master.part = addressesPart(master, master);
+    master.part = new AddressPublisher(master, master);
 
     await master.amend().see();
 

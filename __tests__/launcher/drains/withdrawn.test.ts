@@ -1,4 +1,4 @@
-import { withdrawnFrom } from "../../../machines/launcher/drains/withdrawn";
+import { withdrawnFrom } from "../../../machines/launcher/drains/agents";
 import { viewOf } from "../../../machines/runtime/model/view";
 import { routed } from "../routes/routed-host";
 import { agentJson, frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";

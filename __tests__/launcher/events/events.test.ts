@@ -1,7 +1,7 @@
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import type { Launcher, Part, Update } from "../../../machines/launcher/daemon/part";
-import type { ClusterEvent } from "../../../machines/launcher/events/event";
 import { EventReader, EventWriter } from "../../../machines/launcher/events/event-files";
-import { eventsPart } from "../../../machines/launcher/events/recorder";
+import { EventRecorder } from "../../../machines/launcher/events/recorder";
 import { readServices } from "../../../machines/launcher/model/declared";
 import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
 import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
@@ -13,8 +13,8 @@ import {
   definitionOf,
   frameworkJson,
   masterState,
-  type TaskOptions,
   taskJson,
+  type TaskOptions,
 } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
@@ -26,7 +26,7 @@ let launcher: { -readonly [K in "host" | "view" | "services"]: Launcher[K] };
 let part: Part;
 let reader: EventReader;
 
-const restart = () => (part = eventsPart(launcher as Launcher));
+const restart = () => (part = new EventRecorder(launcher as Launcher));
 const web = (options?: TaskOptions, more?: Partial<MasterState>) =>
   masterState([frameworkJson("F-1", taskJson(TASK, options))], more);
 const update = (state: string, more?: Partial<Update>) =>

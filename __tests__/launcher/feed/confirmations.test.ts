@@ -6,7 +6,7 @@ import { LABELS } from "../../../machines/runtime/model/definition";
 import { REPLICAS } from "../../../machines/runtime/feed/route-tables";
 import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
 import { RunningLauncher } from "../daemon/running-launcher";
-import { AWAIT_ROUTES } from "../routes/awaited-routes";
+import { AWAIT_ROUTES, LEAVE_ROUTES } from "../routes/awaited-routes";
 import { RoutedHost } from "../routes/routed-host";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 
@@ -58,7 +58,11 @@ async function secondsOf(work: Promise<unknown>): Promise<number> {
 }
 
 const run = (name: string, ...args: string[]) =>
-  host.run(name, { ...COMMANDS, "await-routes": AWAIT_ROUTES }[name] as Command, args);
+  host.run(
+    name,
+    { ...COMMANDS, "await-routes": AWAIT_ROUTES, "leave-routes": LEAVE_ROUTES }[name] as Command,
+    args,
+  );
 
 describe.each([
   ["all routers confirm at once", 0.01, 0],

@@ -1,6 +1,12 @@
+import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
+import type { TaskVersion } from "../../../lib/contracts/task-spec";
+import { permissionsOf } from "../../../machines/agent/protection/permissions";
 import type { Context } from "../../../machines/launcher/commands/command";
 import { scalar } from "../../../machines/launcher/commands/one-off/definition";
 import { oneOffTask } from "../../../machines/launcher/commands/one-off/one-off-task";
+import { membersOf } from "../../../machines/launcher/protection/members";
+import type { Policy } from "../../../machines/launcher/protection/policies";
+import { servicesWithOneOffs, withOwnNetworks } from "../../../machines/launcher/protection/publisher";
 import {
   type CommandInfo,
   IMAGE_VOLUMES_PATH,
@@ -9,20 +15,14 @@ import {
   type TaskInfo,
 } from "../../../machines/runtime/model/definition";
 import { viewOf } from "../../../machines/runtime/model/view";
-import { membersOf } from "../../../machines/launcher/protection/members";
-import { servicesWithOneOffs, withOwnNetworks } from "../../../machines/launcher/protection/one-offs";
-import { permissionsOf } from "../../../machines/agent/protection/permissions";
-import type { Policy } from "../../../machines/launcher/protection/policies";
-import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
-import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import {
   agentJson,
   definitionOf,
   frameworkJson,
-  masterState,
-  taskJson,
   jobRecord,
+  masterState,
   sharing,
+  taskJson,
 } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

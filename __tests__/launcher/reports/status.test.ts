@@ -1,4 +1,3 @@
-import { isLeading } from "../../../machines/launcher/commands/reports/is-leading";
 import { status } from "../../../machines/launcher/commands/reports/status";
 import { tellStatus } from "../../../machines/launcher/commands/reports/tell-status";
 import { LABELS } from "../../../machines/runtime/model/definition";
@@ -314,11 +313,11 @@ describe("tell-status", () => {
 });
 
 it.each([
-  ["this master leads", masterState(), 0],
-  ["another one leads", masterState([], { leader: "master@10.0.0.2:5050" }), 1],
-  ["none leads", undefined, 1],
-])("is-leading reports by its exit code that %s", async (_, state, code) => {
+  ["this master leads", masterState(), true],
+  ["another one leads", masterState([], { leader: "master@10.0.0.2:5050" }), false],
+  ["none leads", undefined, false],
+])("is-leading reports that %s", async (_, state, isLeading) => {
   host.state = state;
 
-  expect(await host.run("is-leading", isLeading, [])).toEqual({ code, stdout: "", stderr: "" });
+  expect((await host.request("is-leading", {})).result).toBe(isLeading);
 });

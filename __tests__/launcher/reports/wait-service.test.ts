@@ -1,3 +1,4 @@
+import { MISFIT_FILE } from "../../../lib/contracts/image-settings";
 import { awaitService } from "../../../machines/launcher/commands/reports/wait-service";
 import { ownContext } from "../../../machines/launcher/commands/run-command";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
@@ -184,19 +185,16 @@ describe("wait-service", () => {
     expect(stderr).toMatch(/\nwait-service: web: no value for A\n$/);
   });
 
-  test.each([
-    ["the image has no 'web' in /etc/passwd", "; correct 'user', or give its number"],
-    ["the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage", ""],
-    ["the image's VOLUME '/db' would lose its data at each restart; set keepImageVolumes to true", ""],
-  ])("fails long before its time limit when %s", async (reason, fix) => {
+  test("fails long before its time limit if the agent notes that the task does not fit its image", async () => {
+    const reason = "the image has no 'web' in /etc/passwd; correct 'user', or give its number";
     record(host, TASK, { failures: 1 });
     host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", [{ state: "TASK_FAILED" }])] });
-    host.clock.after(1, () => serveFiles(host, { "F1/stderr": `${reason}\n` }));
+    host.clock.after(1, () => serveFiles(host, { [`F1/${MISFIT_FILE}`]: reason }));
 
     const { code, stderr } = await wait(600);
 
     expect([code, host.clock.elapsed()]).toEqual([1, host.periods.TICK_SEC]);
-    expect(stderr).toContain(logged(`web: ${reason}${fix}`));
+    expect(stderr).toContain(logged(`web: ${reason}`));
   });
 
   const pullFails = (message: string) => {

@@ -1,10 +1,9 @@
-import type { Command } from "../../../machines/launcher/commands/command";
-import { ROUTE_COMMANDS } from "../../../machines/launcher/commands/routes";
 import type { FrameworkJson } from "../../../machines/runtime/model/mesos-json";
 import { type Task, viewOf } from "../../../machines/runtime/model/view";
 import { secondsUntilLeft } from "../../../machines/launcher/routes/leaving";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
 import { masterState } from "../support/mesos-state";
+import { LEAVE_ROUTES } from "./awaited-routes";
 import { routed, RoutedHost } from "./routed-host";
 
 let host: RoutedHost;
@@ -17,8 +16,7 @@ beforeEach(() => {
 });
 
 describe("leave-routes", () => {
-  const leave = (...args: string[]) =>
-    host.run("leave-routes", ROUTE_COMMANDS["leave-routes"] as Command, args);
+  const leave = (...args: string[]) => host.run("leave-routes", LEAVE_ROUTES, args);
 
   beforeEach(() => {
     host.state = masterState([

@@ -1,6 +1,6 @@
 import type { Launcher, PollIntervals } from "../../../machines/launcher/daemon/part";
-import type { TopicWriter } from "../../../machines/launcher/feed/topic-writer";
-import { routesPart } from "../../../machines/launcher/routes/publisher";
+import type { TopicWriter } from "../../../machines/launcher/feed/broadcast";
+import { RoutesPublisher } from "../../../machines/launcher/routes/publisher";
 import { installRoutes, uninstallRoutes } from "../../../machines/launcher/routes/service-routes";
 import type { Rows } from "../../../machines/runtime/feed/table";
 import { viewOf } from "../../../machines/runtime/model/view";
@@ -33,7 +33,7 @@ describe("the publishing of routes", () => {
       set: (table, rows) => void fed.set(table, rows),
       setServed: () => undefined,
     };
-    const part = routesPart(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
+    const part = new RoutesPublisher(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
     const run = () => (intervals = part.step());
     step = async () => {
       await host.clock.pass(1);
@@ -173,11 +173,11 @@ describe("the publishing of routes", () => {
   });
 
   it("logs a failure once, and tries again", async () => {
-    const run = jest.spyOn(host.processes, "run").mockResolvedValue({ code: 5, stdout: "", stderr: "" });
+    const lock = jest.spyOn(host.files, "lock").mockResolvedValue(undefined);
     for (let count = 0; count < 6; count++) await step();
     expect([host.logged.length, linesOf("replicas")]).toEqual([1, undefined]);
 
-    run.mockRestore();
+    lock.mockRestore();
     for (let count = 0; count < 2; count++) await step();
     replicasAre(WEB);
   });

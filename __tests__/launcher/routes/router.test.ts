@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { queryRoutes, routerSecret } from "../../../machines/launcher/routes/router";
+import { routerSecret } from "../../../machines/launcher/routes/router";
 import { shareRoutes } from "../../../machines/launcher/routes/service-routes";
 import { pathsOf } from "../../../machines/runtime/model/paths";
 import { decrypt, encrypt, idOf } from "../../../machines/runtime/router/encryption";
@@ -44,13 +44,13 @@ describe("the real router.sh", () => {
     await shareRoutes(host);
 
     expect(nodeDisk.read(`${paths.routes}/names`)).toBe("web.org\n");
-    expect(await queryRoutes(host, lines.web, ".[] | title")).toEqual(["web.org"]);
-    expect(await queryRoutes(host, lines.web, ".[].host // empty")).toEqual(["web.org"]);
   });
 
-  it("does not get damaged routes into an error, as they may have keys", async () => {
-    await expect(queryRoutes(host, 'web {"pem":"KEY', ".")).rejects.toThrow(
-      /^the router cannot read the routes: its jq exits with \d$/,
-    );
+  it("lists no names of damaged routes, and raises no error that could quote their keys", async () => {
+    writeFileSync(`${paths.tasks}/web.routes`, 'web {"pem":"KEY\n');
+
+    await shareRoutes(host);
+
+    expect(nodeDisk.read(`${paths.routes}/names`)).toBe("");
   });
 });

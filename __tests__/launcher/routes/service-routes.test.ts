@@ -69,7 +69,7 @@ describe("the routes of an upload", () => {
 });
 
 describe("await-routes", () => {
-  const SERVED = "await-routes: the routers serve web at web.org, web.org/api\n";
+  const SERVED = "await-routes: the routers serve web at web.org/api, web.org\n";
   const run = () => host.run("await-routes", AWAIT_ROUTES, ["web"]);
 
   /** Only the router of the first agent confirms, after three seconds. */
@@ -77,13 +77,14 @@ describe("await-routes", () => {
     jest
       .mocked(askLeader)
       .mockImplementation(async () => ({ confirmed: host.clock.elapsed() < 3 ? [] : ["10.0.1.1"] }));
-    host.processes.run = async (program, args) => {
+    host.processes.run = async () => {
       const reason = reasonAt(host.clock.elapsed());
       const uncertified = [{ host: "other.org", reason: "it is being ordered" }];
       if (reason !== undefined) uncertified.push({ host: "web.org", reason });
-      if (program.endsWith("router-status")) return printed(JSON.stringify({ uncertified }));
-      return printed(args.join().includes("title") ? "web.org\nweb.org/api\n" : "web.org\n");
+      return printed(JSON.stringify({ uncertified }));
     };
+    const routes = ["", "/api"].map((path) => ({ host: "web.org", path, certificate: "automatic" }));
+    host.files.put(`${host.paths.tasks}/web.routes`, `web ${JSON.stringify({ routes })}\n`);
   }
 
   it("waits for the routers, but not for lost agents, old ones or those that AWS scales", async () => {
@@ -117,7 +118,7 @@ describe("await-routes", () => {
 
   it.each([
     ["it is being ordered", 49],
-    ["no router answers at this name yet", 19],
+    ["the routers do not answer at this name yet", 19],
     ["the authority refuses", 3],
   ])("reports a missing certificate, and succeeds: %s", async (reason, seconds) => {
     host.putShared("names", "web.org\n");

@@ -1,4 +1,4 @@
-import { requestCounts } from "../../../machines/agent/routes/request-counts";
+import { requestCounts } from "../../../machines/agent/routes/requests";
 import { readService } from "../../../machines/launcher/model/declared";
 import { viewOf } from "../../../machines/runtime/model/view";
 import { loadOf, type Reading } from "../../../machines/launcher/scaling/load";

@@ -1,6 +1,5 @@
 import type { Command } from "../../../machines/launcher/commands/command";
-import { IMAGE_COMMANDS } from "../../../machines/launcher/commands/images";
-import { SERVICE_COMMANDS } from "../../../machines/launcher/commands/services";
+import { ENTRY_POINTS } from "../../../machines/launcher/commands";
 import { NEW_RECORD, readRecord, recordFile } from "../../../machines/launcher/model/record";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { frameworkJson, masterState, taskJson, type TaskOptions, specOf } from "../support/mesos-state";
@@ -9,8 +8,6 @@ import { TestHost } from "../support/test-host";
 export const [FIRST, SECOND, THIRD] = ["20260101000000", "20260201000000", "20260301000000"] as const;
 export const UPLOADS = "/home/me/.cdktf-mesos";
 export const SILENT = { code: 0, stdout: "", stderr: "" };
-
-const COMMANDS = { ...SERVICE_COMMANDS, ...IMAGE_COMMANDS };
 
 /** A version of the service `web` as JSON. Its SHA-256 is the hash that launchers give it. */
 export function uploaded(version = "1", more: Partial<TaskSpec> = {}): string {
@@ -32,7 +29,7 @@ export class Master extends TestHost {
   }
 
   public command(name: string, args: string[], input = "") {
-    return this.run(name, COMMANDS[name] as Command, args, { input });
+    return this.run(name, ENTRY_POINTS[name] as Command, args, { input });
   }
 
   public deploy(generation: string, version: string, replicas = 1) {

@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { networkFile } from "../../../machines/agent/network/containers";
 import { idleTasks } from "../../../machines/agent/network/idle-tasks";
-import { withoutRequests } from "../../../machines/agent/routes/open-requests";
+import { withoutRequests } from "../../../machines/agent/routes/requests";
 import { nodeMachine } from "../../../machines/agent/system/node-machine";
 import { PrivateNetwork } from "./private-network";
 import { becomes } from "./router-machine";

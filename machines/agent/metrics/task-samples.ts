@@ -1,46 +1,24 @@
 import { LABELS } from "../../../lib/contracts/definition-format";
 import { parseTaskId, secondsOf } from "../../runtime/model/ids";
+import {
+  type AgentState,
+  type ExecutorUsage,
+  memoryBytesOf,
+  type Statistics,
+  statisticsByExecutor,
+  type TaskJson,
+} from "../../runtime/model/mesos-json";
 import { samples } from "./samples";
 
 const MIB = 2 ** 20;
 
-interface Task {
-  readonly id: string;
-  readonly state?: string;
-  readonly labels?: readonly { readonly key: string }[];
-  readonly statuses?: readonly { readonly timestamp?: number }[];
-  /** Memory is in MiB. */
-  readonly resources?: { readonly cpus?: number; readonly mem?: number };
-  readonly limits?: { readonly mem?: number | "Infinity" };
-}
-
-/** `/state` of an agent. */
-interface TasksOfAgent {
-  readonly frameworks?: readonly {
-    readonly id: string;
-    readonly executors?: readonly {
-      readonly tasks?: readonly Task[];
-      readonly queued_tasks?: readonly Task[];
-    }[];
-  }[];
-}
-
-/** An item of its `/monitor/statistics`. */
-interface Usage {
-  readonly framework_id: string;
-  readonly executor_id: string;
-  readonly statistics?: Readonly<Record<string, number | undefined>>;
-}
-
 /** Lines for each version of each replica. Runs of jobs are left out, because each would add new series. */
 export function taskSamples(
   labels: string,
-  state: TasksOfAgent = {},
-  usages: readonly Usage[] = [],
+  state: Partial<AgentState> = {},
+  usages: readonly ExecutorUsage[] = [],
 ): string[] {
-  const used = new Map(
-    usages.map((usage) => [`${usage.framework_id} ${usage.executor_id}`, usage.statistics]),
-  );
+  const used = statisticsByExecutor(usages);
   const series = new Map<string, Record<string, unknown>>();
   for (const { id: framework, executors = [] } of state.frameworks ?? []) {
     for (const task of executors.flatMap(({ tasks = [], queued_tasks = [] }) => [
@@ -59,7 +37,7 @@ export function taskSamples(
 }
 
 /** A value that Mesos does not report is undefined or NaN. */
-function runningValues({ statuses, resources, limits }: Task, used: Usage["statistics"] = {}) {
+function runningValues({ statuses, resources, limits }: TaskJson, used: Statistics = {}) {
   const { cpus_user_time_secs: user, cpus_system_time_secs: system } = used;
   return {
     started_seconds: Math.floor(Number(statuses?.[0]?.timestamp)),
@@ -67,7 +45,6 @@ function runningValues({ statuses, resources, limits }: Task, used: Usage["stati
     memory_reserved_bytes: Number(resources?.mem) * MIB,
     memory_limit_bytes: Number(limits?.mem) * MIB,
     cpu_seconds_total: user === undefined ? system : user + (system ?? 0),
-    // Without the cache, which Linux can drop.
-    memory_bytes: used.mem_rss_bytes ?? used.mem_anon_bytes ?? used.mem_total_bytes,
+    memory_bytes: memoryBytesOf(used),
   };
 }

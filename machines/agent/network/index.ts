@@ -3,8 +3,8 @@ import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
 import type { Machine } from "../machine";
 import { followNames } from "../names/follower";
+import { stateFolder } from "../protection/container-rules";
 import { withProtection } from "../protection/follower";
-import { stateFolder } from "../protection/own-rules";
 import { renewCredentials } from "../roles/renew-credentials";
 import { idleTasks } from "./idle-tasks";
 

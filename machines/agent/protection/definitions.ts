@@ -1,7 +1,8 @@
 /** The variables that `rules.ts` describes. Only the agent knows their values. */
 import { isAddress } from "../../runtime/feed/network-tables";
+import { readRouterSettings } from "../../runtime/router/routes";
 import type { Machine } from "../machine";
-import { stateFolder } from "./own-rules";
+import { stateFolder } from "./container-rules";
 
 /** How long the address of a machine that is gone stays closed, in seconds. One that boots again opens its ports before it rejoins. */
 const ABSENT_SEC = 900;
@@ -24,8 +25,7 @@ export async function lookUpDefinitions(
   const { stdout } = await processes.run("sh", ["-c", `${WEAVE_PEERS}; ip -oneline -4 address`]);
   const lines = stdout.split("\n");
   const own = lines.flatMap((line) => /^\d+: (?!lo )\S+ +inet ([\d.]+)/.exec(line)?.[1] ?? []);
-  const router = files.read(`${root}/etc/cdktf-mesos/router/settings.json`) ?? "";
-  const shared = /"sharedAddress":"([\d.]+)"/.exec(router)?.[1] ?? "";
+  const { sharedAddress: shared = "" } = readRouterSettings(files, `${root}/etc/cdktf-mesos/router`);
   const present = [
     "255.255.255.255",
     ...agents,

@@ -12,10 +12,9 @@ import { remembering } from "../../runtime/model/cached";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { containersOf, watchContainers } from "../network/containers";
-import type { ContainerRules } from "./container-rules";
+import { type ContainerRules, ownRules, stateFolder } from "./container-rules";
 import { lookUpDefinitions } from "./definitions";
 import { LoadedRules } from "./loaded-rules";
-import { ownRules, stateFolder } from "./own-rules";
 
 /** How often the addresses of machines are looked up, in seconds. */
 const MACHINES_SEC = 30;

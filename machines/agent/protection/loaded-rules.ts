@@ -2,8 +2,7 @@ import type { Finished } from "../../runtime/system/ports";
 import type { Machine } from "../machine";
 import { hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
-import type { ContainerRules } from "./container-rules";
-import { stateFolder } from "./own-rules";
+import { type ContainerRules, stateFolder } from "./container-rules";
 import { refusalLines, RefusalReport } from "./refusal-report";
 
 const tableOf = (container: string): string => `cdktf_mesos_task_${container}`;

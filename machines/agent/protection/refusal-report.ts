@@ -1,5 +1,5 @@
 import type { Machine } from "../machine";
-import { stateFolder } from "./own-rules";
+import { stateFolder } from "./container-rules";
 import { RECORDS } from "./rules";
 
 /** The pause between two readings, the time in which all containers have their turn, and how long an ended one stays, in seconds. */

@@ -3,7 +3,6 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/uri/fetchers/docker.cpp
  */
-import { createHash } from "crypto";
 import {
   type Found,
   MACHINE,
@@ -13,6 +12,8 @@ import {
   variantOf,
 } from "../../../lib/contracts/image-manifest";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../../lib/contracts/image-settings";
+import { WRONG_MACHINE } from "../../../lib/contracts/script-lines";
+import { sha256 } from "../../runtime/model/sha256";
 
 const [DOCKER, OCI] = ["application/vnd.docker.distribution.manifest", "application/vnd.oci.image"];
 const MANIFEST = `${DOCKER}.v2+json`;
@@ -46,7 +47,7 @@ interface Configuration extends Platform {
 }
 
 export function digestOf(text: string): string {
-  return `sha256:${createHash("sha256").update(text).digest("hex")}`;
+  return `sha256:${sha256(text)}`;
 }
 
 const isOldest = ({ type = "" }: Part): boolean => type.startsWith(`${DOCKER}.v1`);
@@ -113,7 +114,7 @@ function variantIn({ type = "", body }: Part): string | undefined {
 function wrongMachine(names: readonly string[]): Error {
   const list = [...new Set(names)].sort().join();
   return new Error(
-    `the image is for ${list}, and the agents are ${MACHINE}; build it with: docker build --platform ${MACHINE}`,
+    `${WRONG_MACHINE} ${list}, and the agents are ${MACHINE}; build it with: docker build --platform ${MACHINE}`,
   );
 }
 

@@ -7,6 +7,7 @@ import {
   type Request,
 } from "../../../lib/contracts/registry-client";
 import { NO_SUCH_IMAGE } from "../../../lib/contracts/script-lines";
+import { parseJson } from "../../runtime/model/definition";
 import { Curl, type Run } from "./curl";
 
 /** How the last file was reached. The next request, or the download of a layer, starts from that. */
@@ -65,10 +66,6 @@ function refusal({ status, body }: Answer, usedLogin: string | undefined): strin
 }
 
 function reasonIn(body: string): string | undefined {
-  try {
-    const { errors, details } = JSON.parse(body) as { errors?: Record<string, string>[]; details?: string };
-    return errors?.[0]?.message ?? errors?.[0]?.code ?? details;
-  } catch {
-    return undefined;
-  }
+  const { errors, details } = parseJson<{ errors?: Record<string, string>[]; details?: string }>(body) ?? {};
+  return errors?.[0]?.message ?? errors?.[0]?.code ?? details;
 }

@@ -6,8 +6,8 @@ import {
   mergeCertificates,
   parseCertificates,
 } from "../../runtime/router/certificates";
+import type { Route } from "../../runtime/router/routes";
 import { outputOf, type Router } from "./router";
-import type { Route } from "./routes";
 
 /** The file of each host. The first one has no host: it is for all other names, and browsers warn of it. */
 export type CertificateList = ReadonlyMap<string | undefined, string>;

@@ -1,5 +1,6 @@
 import type { Certificate } from "../../runtime/router/certificates";
 import { idOf } from "../../runtime/router/encryption";
+import { orderedRoutes, type Route, type Service } from "../../runtime/router/routes";
 import {
   type CertificateList,
   formatList,
@@ -8,7 +9,6 @@ import {
 } from "./certificate-files";
 import { haproxyConfiguration, type ProxySettings } from "./haproxy-configuration";
 import type { Router } from "./router";
-import { orderedRoutes, type Route, type Service } from "./routes";
 
 /** All that needs a reload of HAProxy when it changes. */
 export interface Wanted {

@@ -1,5 +1,5 @@
 /** The lines of a backend that redirect by patterns, change requests and answers, and check the users of an htpasswd file. */
-import type { Route } from "./routes";
+import type { Route } from "../../runtime/router/routes";
 
 /** Holds the URL for a moment, because HAProxy 2.4 can apply a pattern with any characters only to a header. */
 const URL_HEADER = "X-Router-Url";

@@ -3,9 +3,9 @@
  *
  * The synth has checked all values. Free text must be `quoted`.
  */
+import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
-import { backendName, type Route, titleOf } from "./routes";
 
 /** All that a configuration depends on, apart from the routes. */
 export interface ProxySettings {

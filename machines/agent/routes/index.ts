@@ -3,9 +3,8 @@ import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
 import type { Machine } from "../machine";
 import type { HaproxyState } from "./haproxy";
-import { withoutRequests } from "./open-requests";
 import { routerPaths, STATE_PATH } from "./paths";
-import { requestCounts } from "./request-counts";
+import { requestCounts, withoutRequests } from "./requests";
 import { RoutesFollower } from "./routes-follower";
 
 const ANSWER_MS = 2000;

@@ -2,7 +2,7 @@
 import { DNS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../../lib/contracts/ports";
 import type { DeclaredPort } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
-import type { RouterSettings, Service } from "./routes";
+import type { RouterSettings, Service } from "../../runtime/router/routes";
 
 export interface ForwardedPort extends DeclaredPort {
   readonly task: string;

@@ -1,7 +1,7 @@
 import { deriveKeys, type Keys } from "../../runtime/router/keys";
+import type { RouterSettings } from "../../runtime/router/routes";
 import type { Machine } from "../machine";
 import { type RouterPaths, routerPaths } from "./paths";
-import type { RouterSettings } from "./routes";
 
 /** An agent with the router. An installation restarts this program, so the settings never change while it runs. */
 export interface Router extends Machine {

@@ -8,16 +8,15 @@ import {
 } from "../../runtime/feed/route-tables";
 import type { Rows, Tables } from "../../runtime/feed/table";
 import { idOf } from "../../runtime/router/encryption";
+import { keptRoutes, parseServices, textOfRows } from "../../runtime/router/routes";
 import type { Follower } from "../follower";
 import type { Machine } from "../machine";
 import { storeCertificates } from "./certificate-files";
 import type { Wanted } from "./configuration-files";
 import { type AskHaproxy, Haproxy } from "./haproxy";
-import { HoldLines } from "./hold-lines";
 import { type ForwardedPort, forwardedPorts } from "./port-rules";
 import { PublishedPorts } from "./published-ports";
 import { openRouter, type Router } from "./router";
-import { keptRoutes, parseServices, textOfRows } from "./routes";
 import { SavedTables } from "./saved-tables";
 
 /** HAProxy reads these files as a user of its own. */
@@ -143,5 +142,20 @@ export class RoutesFollower implements Follower {
       });
     });
     read();
+  }
+}
+
+/** Gives each hold an end by this agent's clock, so that it ends even if no launcher answers any more. */
+class HoldLines {
+  /** By the ids of the holds, in seconds since 1970. */
+  private ends = new Map<string, number>();
+
+  /** The lines `SERVICE until TIME`, which `copies.lua` reads with the replicas. */
+  public of(holds: Rows<Hold> | undefined, now: number): string {
+    const all = [...(holds ?? [])];
+    this.ends = new Map(
+      all.map(([, { id, seconds }]) => [id, this.ends.get(id) ?? Math.ceil(now + seconds)]),
+    );
+    return all.map(([service, { id }]) => `${service} until ${this.ends.get(id)}\n`).join("");
   }
 }

@@ -1,8 +1,8 @@
 import { REPLICAS, ROUTES, rowsOfLines } from "../../runtime/feed/route-tables";
 import { type Rows, Tables } from "../../runtime/feed/table";
 import { decrypt, encrypt } from "../../runtime/router/encryption";
+import { textOfRows } from "../../runtime/router/routes";
 import type { Router } from "./router";
-import { textOfRows } from "./routes";
 
 /** How often the router notes that it still runs. */
 const STAMP_SEC = 60;

@@ -3,6 +3,7 @@ import { posix } from "path";
 import type { ContainerStart, MountStep, VolumeMount } from "../../../lib/contracts/container-spec";
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { isKeepable, isTemporary } from "../../../lib/contracts/image-settings";
+import { Misfit } from "./image";
 
 /** The image before anything hides it, and the agent's folders. */
 export interface Site {
@@ -107,7 +108,7 @@ function refusal(path: string, store: VolumeMount | undefined): Error {
   const fix = store
     ? "it cannot be kept as a whole, so mount volumes at the folders with data"
     : "set keepImageVolumes to true, or mount a volume there";
-  return new Error(
+  return new Misfit(
     `the image's VOLUME '${path}' would lose its data at each restart; ${fix}. To go on without it, set keepImageVolumes to false`,
   );
 }

@@ -56,3 +56,6 @@ function textOf(value: unknown): string | undefined {
 function textsOf(value: unknown): string[] | undefined {
   return Array.isArray(value) ? value.map(String) : undefined;
 }
+
+/** The settings of a task do not fit its image. A deploy fails at once with this message. */
+export class Misfit extends Error {}

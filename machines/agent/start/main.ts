@@ -7,11 +7,14 @@
  * `node start.js fill-volumes REQUEST` is the task that fills volumes.
  */
 import { readFileSync, writeFileSync } from "fs";
-import { fillVolumes } from "./system/fill-volumes";
 import { FILL_COMMAND, type FillRequest } from "../../../lib/contracts/fill-request";
+import { MISFIT_FILE } from "../../../lib/contracts/image-settings";
+import { attempt } from "../../runtime/model/errors";
 import { taskCommand } from "./container-record";
+import { Misfit } from "./image";
 import { type LaunchInfo, variablesOf } from "./launch-info";
 import { withoutSecrets } from "./secrets";
+import { fillVolumes } from "./system/fill-volumes";
 import { type Launch, prepareTask } from "./system/prepare-task";
 import { say } from "./system/programs";
 
@@ -52,6 +55,7 @@ try {
   writeFileSync(ANSWER, [JSON.stringify(info), ...command].join("\n"));
   process.exit(0);
 } catch (error) {
+  if (error instanceof Misfit) attempt(() => writeFileSync(MISFIT_FILE, error.message));
   // Its message would quote the text, which may have secrets.
   say(
     error instanceof SyntaxError ? "starting the task: its settings are no JSON" : (error as Error).message,

@@ -1,6 +1,6 @@
 /** Decides which program a task runs, and where. */
 import type { ContainerSpec } from "../../../lib/contracts/container-spec";
-import type { Image } from "./image";
+import { type Image, Misfit } from "./image";
 import { type Command, type LaunchInfo, valueOf } from "./launch-info";
 
 /** The files of a container, by the paths that its task would use. */
@@ -21,7 +21,7 @@ export function withArguments(
 ): Command {
   if (argumentCount === undefined || entrypointWords === undefined) return command;
   if (argumentCount + entrypointWords === 0)
-    throw new Error("the image has no ENTRYPOINT; name a program in 'args', or leave 'args' out");
+    throw new Misfit("the image has no ENTRYPOINT; name a program in 'args', or leave 'args' out");
   const all = command.arguments ?? [];
   const words = [...all.slice(0, entrypointWords), ...all.slice(all.length - argumentCount)];
   return { ...command, value: words[0], arguments: words };

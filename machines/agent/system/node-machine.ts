@@ -1,5 +1,6 @@
 import { watch } from "fs";
 import { pathsOf } from "../../runtime/model/paths";
+import { parseSettings } from "../../runtime/model/settings";
 import { durableFiles } from "../../runtime/system/durable-files";
 import { nodeClock } from "../../runtime/system/node-clock";
 import { nodeDisk } from "../../runtime/system/node-disk";
@@ -12,8 +13,7 @@ import type { Machine } from "../machine";
 export function nodeMachine(root: string): Machine {
   const files = durableFiles(nodeDisk, { run: `${root}/run/`, routes: `${root}/run/` });
   const texts = ["node", "facts"].map((name) => files.read(`${root}/etc/cdktf-mesos/${name}.env`));
-  const lines = [...texts.join("\n").matchAll(/^(\w+)=("?)(.*)\2$/gm)];
-  const settings: Machine["settings"] = Object.fromEntries(lines.map(([, name, , value]) => [name, value]));
+  const settings = parseSettings(texts.join("\n"));
   const masters = settings.MASTERS?.match(/\S+/g) ?? [];
   const host = { files, paths: pathsOf("", root), address: settings.NODE_ADDRESS ?? "" };
   return {

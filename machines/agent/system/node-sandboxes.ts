@@ -1,5 +1,7 @@
 import { spawnSync } from "child_process";
 import * as fs from "fs";
+import { attempt } from "../../runtime/model/errors";
+import { closing } from "../../runtime/system/descriptors";
 import type { Sandboxes } from "../reports/ports";
 
 const { O_RDONLY, O_RDWR, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
@@ -8,23 +10,9 @@ const { O_RDONLY, O_RDWR, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
 const BLOCK_BYTES = 512;
 
 /** Mesos and the tasks may remove or replace a file at any time, and that must not stop the logs of others. */
-function attempt<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
-}
-
 function withRegularFile<T>(path: string, access: number, action: (descriptor: number) => T): T | undefined {
-  return attempt(() => {
-    const descriptor = fs.openSync(path, access | O_NOFOLLOW | O_NONBLOCK);
-    try {
-      return fs.fstatSync(descriptor).isFile() ? action(descriptor) : undefined;
-    } finally {
-      fs.closeSync(descriptor);
-    }
-  });
+  const use = (descriptor: number) => (fs.fstatSync(descriptor).isFile() ? action(descriptor) : undefined);
+  return attempt(() => closing(fs.openSync(path, access | O_NOFOLLOW | O_NONBLOCK), use));
 }
 
 export const nodeSandboxes: Sandboxes = {

@@ -1,10 +1,10 @@
 import type { FixedAddress } from "../../../lib/contracts/address-format";
-import { hostOf } from "../../runtime/model/mesos-json";
+import type { Paths } from "../../runtime/model/paths";
 import type { Launcher } from "../daemon/part";
+import { otherMasters } from "../daemon/poll";
 import { amendedNames, amendmentFile, readAmendment } from "../model/amendment";
 import { isDamaged } from "../model/damage";
 import { readRemovals, type Removals } from "../model/removals";
-import { ADDRESSES_ASSET, assignmentsFile, servedFile } from "./address-files";
 import { type Assignment, assignmentsText, merged, parseAssignments, withNames } from "./assignments";
 
 /** Seconds that Mesos gives a task without a kill policy. */
@@ -51,7 +51,7 @@ export class AddressBook {
   /** @returns the same list for as long as nothing changes; undefined while it may lack an address that agents have */
   public step(mayChoose: boolean): readonly Assignment[] | undefined {
     const { host, view } = this.launcher;
-    const others = host.mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
+    const others = otherMasters(host);
     if (others.length === 0) this.asked = { at: host.clock.elapsed(), leader: view.leader?.id };
     const isCurrent = this.asked !== undefined && this.asked.leader === view.leader?.id;
     const before = this.known;
@@ -108,3 +108,10 @@ export class AddressBook {
     }
   }
 }
+
+/** The addresses that this master knows. It exists from the first one on. */
+export const assignmentsFile = ({ root }: Paths): string => `${root}/addresses`;
+
+/** A copy that Mesos can read, and its name at `/assets`, where the other masters ask for it. */
+export const servedFile = ({ run }: Paths): string => `${run}/addresses`;
+export const ADDRESSES_ASSET = "cdktf-mesos-addresses";

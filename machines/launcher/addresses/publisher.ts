@@ -3,7 +3,7 @@ import { ADDRESSES, type ServiceAddress } from "../../runtime/feed/network-table
 import { isName } from "../../runtime/model/ids";
 import { groupBy, type Task } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
-import type { TopicWriter } from "../feed/topic-writer";
+import type { TopicWriter } from "../feed/broadcast";
 import { leavingFrameworks } from "../routes/marks";
 import { AddressBook } from "./address-book";
 import type { Assignment } from "./assignments";
@@ -15,11 +15,7 @@ const NO_ROWS = new Map<string, ServiceAddress>();
 /** The states from which no task returns. One that is lost or unreachable may. */
 const ENDS = ["TASK_FINISHED", "TASK_FAILED", "TASK_KILLED"];
 
-export function addressesPart(launcher: Launcher, writer: TopicWriter): Part {
-  return new Publisher(launcher, writer);
-}
-
-class Publisher implements Part {
+export class AddressPublisher implements Part {
   private readonly book: AddressBook;
   private readonly replicas: Replicas;
   private rows = NO_ROWS;
@@ -57,7 +53,6 @@ class Publisher implements Part {
     const live = !writer.isWanted ? undefined : assignments?.length === 0 ? [] : replicas.live;
     if (assignments === undefined || live === undefined) writer.set(ADDRESSES, undefined);
     else this.publish(assignments, live);
-    return undefined;
   }
 
   private publish(assignments: readonly Assignment[], live: readonly Replica[]): void {

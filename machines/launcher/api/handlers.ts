@@ -1,18 +1,101 @@
 import type { Requests } from "../../../lib/contracts/requests";
-import { AGENT_HANDLERS } from "../commands/agents";
-import { DEPLOY_HANDLERS } from "../commands/deploy-handlers";
-import { ONE_OFF_HANDLERS } from "../commands/one-off";
-import { LOG_HANDLERS, REPORT_HANDLERS } from "../commands/reports";
-import { IMAGE_STORE_HANDLERS } from "../commands/images";
-import { BY_HAND_HANDLERS } from "../commands/services";
+import { checkAgents } from "../commands/agents/check-agents";
+import { drainAgent, relieveAgent, reuseAgent } from "../commands/agents/drains";
+import { leadsNow, requireName } from "../commands/command";
+import { imageStoreHandlers } from "../commands/images/keep-images";
+import { listImages } from "../commands/images/list-images";
+import { listPins } from "../commands/images/list-pins";
+import { setImage } from "../commands/images/set-image";
+import { uninstallLauncher } from "../commands/install/uninstall-launcher";
+import { askRun } from "../commands/jobs/ask-run";
+import { installJob } from "../commands/jobs/install-job";
+import { JOB_LOG } from "../commands/jobs/job-log";
+import { shortages } from "../commands/jobs/job-room";
+import { JOB_STATUS } from "../commands/jobs/job-status";
+import { jobWithSecrets, requireJob } from "../commands/jobs/planned";
+import { awaitRun } from "../commands/jobs/wait-run";
+import { holdStarts, runOnce } from "../commands/one-off/run-once";
+import { backupJobs, dependents, describeTask, healthChecks } from "../commands/reports/definitions";
+import { listDeclarations } from "../commands/reports/list-declarations";
+import { events, faults, startLog } from "../commands/reports/records";
+import { statusRequest } from "../commands/reports/status";
+import { taskLog } from "../commands/reports/task-log";
+import { usage } from "../commands/reports/usage";
+import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
+import { dropFormerLinks } from "../commands/services/amend-services";
+import { pauseService, restartReplica, resumeService } from "../commands/services/by-hand";
+import { installService } from "../commands/services/install-service";
+import { nextGeneration } from "../commands/services/next-generation";
+import { endOutgoing, takeRoutes } from "../commands/services/outgoing";
+import { releaseService } from "../commands/services/release-service";
+import { holdSecrets } from "../commands/upload";
+import { handOver } from "../hand-over/command";
+import { declareAliases } from "../names/publisher";
+import { checkScale, scaleServices } from "../scaling/commands";
+import { nodeLargeFiles } from "../system/large-files";
+import { UPDATE_HANDLERS } from "../updates/requests";
 import type { Handlers } from "./handler";
 
 export const HANDLERS: Handlers<Requests> = {
-  ...AGENT_HANDLERS,
-  ...BY_HAND_HANDLERS,
-  ...DEPLOY_HANDLERS,
-  ...LOG_HANDLERS,
-  ...ONE_OFF_HANDLERS,
-  ...IMAGE_STORE_HANDLERS,
-  ...REPORT_HANDLERS,
+  // deploys
+  ...UPDATE_HANDLERS,
+  ...imageStoreHandlers(nodeLargeFiles()),
+  "check-agents": checkAgents,
+  "declare-aliases": declareAliases,
+  "drop-former-links": dropFormerLinks,
+  "end-outgoing": {
+    // The launcher's process cannot remove the records of a replaced master.
+    isHosted: ({ files, paths }) => files.list(paths.handOver).length === 0,
+    run: (context, { owner }) => endOutgoing(context, owner),
+  },
+  "hold-secrets": holdSecrets,
+  "install-job": installJob,
+  "install-service": installService,
+  "job-with-secrets": { run: (context, { name }) => jobWithSecrets(context, requireJob(context, name).name) },
+  "next-generation": {
+    isHosted: () => true,
+    run: (context, { name }) => nextGeneration(context, requireName(name)),
+  },
+  "release-service": releaseService,
+  "take-routes": { run: (context, { name }) => takeRoutes(context, requireName(name)) },
+  "uninstall-launcher": uninstallLauncher,
+  // waits
+  "ask-run": askRun,
+  "await-run": awaitRun,
+  "await-service": { isHosted: waitIsHosted, run: awaitService },
+  "job-room": {
+    isHosted: () => true,
+    run: (context, { name }) => shortages(context, { job: name && requireName(name) }),
+  },
+  // changes by hand
+  "check-scale": checkScale,
+  "drain-agent": { run: (context, { address }) => drainAgent(context, address) },
+  "hand-over": handOver,
+  "hold-starts": holdStarts,
+  pause: pauseService,
+  "relieve-agent": { run: (context, { address }) => relieveAgent(context, address) },
+  "restart-replica": restartReplica,
+  resume: resumeService,
+  "reuse-agent": { run: (context, { address }) => reuseAgent(context, address) },
+  "run-once": runOnce,
+  scale: scaleServices,
+  "set-image": setImage,
+  // reports and logs
+  "backup-jobs": backupJobs,
+  declarations: listDeclarations,
+  dependents,
+  "describe-task": describeTask,
+  events,
+  faults,
+  "health-checks": healthChecks,
+  images: listImages,
+  "is-leading": { isHosted: () => true, run: leadsNow },
+  "job-log": JOB_LOG,
+  jobs: JOB_STATUS,
+  ping: { isHosted: () => true, run: async () => undefined },
+  pins: listPins,
+  "service-log": taskLog,
+  "start-log": startLog,
+  status: statusRequest,
+  usage,
 };

@@ -5,6 +5,7 @@
 import { dirname } from "path";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { pathsOf } from "../../runtime/model/paths";
+import { parseSettings } from "../../runtime/model/settings";
 import { askMesos } from "../../runtime/system/mesos-http";
 import type { Host } from "../../runtime/system/ports";
 import { nodeHost } from "../system/node-host";
@@ -27,8 +28,8 @@ const COMMANDS: Readonly<Record<string, (master: Master) => unknown>> = {
 };
 
 async function fetchOthers(host: Host): Promise<Buffer[]> {
-  const settings = host.files.read(`${dirname(host.paths.facts)}/node.env`) ?? "";
-  const masters = /^MASTERS="(.+)"$/m.exec(settings)?.[1]?.split(" ") ?? [];
+  const settings = parseSettings(host.files.read(`${dirname(host.paths.facts)}/node.env`));
+  const masters = settings.MASTERS?.match(/\S+/g) ?? [];
   const path = "/assets/cdktf-mesos/certificates";
   const ask = (one: string) =>
     askMesos(host, { endpoint: `${one}:${MESOS_MASTER_PORT}`, path, as: "operator" });

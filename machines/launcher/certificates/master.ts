@@ -6,22 +6,18 @@ import {
   mergeCertificates,
   parseCertificates,
 } from "../../runtime/router/certificates";
-import { deriveKeys, type Keys, type KeySettings } from "../../runtime/router/keys";
+import { deriveKeys, type Keys } from "../../runtime/router/keys";
+import type { RouterSettings } from "../../runtime/router/routes";
 import type { Host } from "../../runtime/system/ports";
 import { readShared } from "../routes/router";
 import { formatTries, isFresh, parseTries, type Tries } from "./rules";
 
 const LOCK_SEC = 60;
 
-interface Settings extends KeySettings {
-  readonly acmeEmail?: string;
-  readonly dnsProvider?: string;
-}
-
 /** It reads the router's secret and settings once, because a deploy that changes them restarts the unit. */
 export class Master {
   public readonly secret: string;
-  public readonly settings: Settings;
+  public readonly settings: RouterSettings;
   public readonly keys: Keys;
   /** A folder in memory that only root can enter, below the `RuntimeDirectory` of the unit. */
   public readonly orderFolder: string;
@@ -33,7 +29,7 @@ export class Master {
     system = "",
   ) {
     this.secret = this.routerFile("secret").replace(/\n+$/, "");
-    this.settings = JSON.parse(this.routerFile("settings.json")) as Settings;
+    this.settings = JSON.parse(this.routerFile("settings.json")) as RouterSettings;
     this.keys = deriveKeys(this.secret, this.settings);
     this.orderFolder = `${system}/run/mesos-certificates/order`;
     this.state = dirname(host.paths.certificates);

@@ -14,7 +14,7 @@ const ROUTERS_SEC = 30;
 
 /** `await-routes` looks for these two reasons. */
 export const BEING_ORDERED = "it is being ordered";
-const NOT_SERVED = "the routers do not answer at this name yet";
+export const NOT_SERVED = "the routers do not answer at this name yet";
 
 /** The orders for a name that has no fresh certificate. Its file has one line: `COUNT here|away NEXT REASON`. */
 export interface Tries {

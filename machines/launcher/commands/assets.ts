@@ -1,10 +1,9 @@
 /** Serves files at `/assets` of the Mesos master on this host, which agents can reach in every setup. It asks for no password there. */
 import { dirname } from "path";
+import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { holding } from "./command";
-
-export const MASTER_PORT = 5050;
 
 /** A deploy runs several commands at once. One could overwrite another's entry in the list, or remove the folder that it has just made. */
 const LOCK = "assets";
@@ -21,7 +20,7 @@ const isLinkOf = (name: string) => (path: string) => path.endsWith(`/assets/${na
 /** Serves a file or a folder. The result is false if the master does not answer, or the link cannot be made. */
 export async function linkAsset(host: Host, name: string, path: string): Promise<boolean> {
   if (madeOn(host).some((one) => isLinkOf(name)(one) && host.files.exists(one))) return true;
-  const answer = await host.mesos.read(`${host.address}:${MASTER_PORT}`, "/flags");
+  const answer = await host.mesos.read(`${host.address}:${MESOS_MASTER_PORT}`, "/flags");
   const webUi = parseJson<{ flags?: { webui_dir?: string } }>(answer)?.flags?.webui_dir ?? "";
   if (!/^\/./.test(webUi)) return false;
   return holding(host, LOCK, () => addLink(host, `${webUi}/assets`, name, path));

@@ -84,3 +84,9 @@ async function locked<T>(host: Host, file: string, name: string, change: () => P
     release();
   }
 }
+
+export async function leadsNow({ launcher, periods, address }: Context): Promise<boolean> {
+  // No service has an empty name, so this view comes without tasks.
+  const { leader } = await launcher.view(periods.VIEW_SEC, "");
+  return leader?.address === address;
+}

@@ -1,22 +1,39 @@
-import { AGENT_COMMANDS } from "./agents";
-import type { Commands } from "./command";
+import { nodeLargeFiles } from "../system/large-files";
+import { drainAgent, relieveAgent, reuseAgent } from "./agents/drains";
+import type { Command, Commands, Context } from "./command";
 import { fetchSecrets } from "./fetch-secrets";
 import { withFormatGuard } from "./format-guard";
-import { IMAGE_COMMANDS } from "./images";
-import { installCommands } from "./install";
-import { JOB_COMMANDS } from "./jobs";
-import { REPORT_COMMANDS } from "./reports";
-import { ROUTE_COMMANDS } from "./routes";
-import { SERVICE_COMMANDS } from "./services";
+import { keepImages } from "./images/keep-images";
+import { installLauncher } from "./install/install-launcher";
+import { REMOVE_JOB } from "./jobs/remove-job";
+import { status } from "./reports/status";
+import { tellStatus } from "./reports/tell-status";
+import { amendServices } from "./services/amend-services";
+import { stopService } from "./services/stop-service";
+import { stopTask } from "./services/stop-task";
 
-/** All entry points by their names in `bin`. */
-export const COMMANDS: Commands = withFormatGuard({
-  ...SERVICE_COMMANDS,
-  ...JOB_COMMANDS,
-  ...REPORT_COMMANDS,
-  ...ROUTE_COMMANDS,
-  ...AGENT_COMMANDS,
-  ...IMAGE_COMMANDS,
+function forAddress(run: (context: Context, address: string) => Promise<void>): Command {
+  return {
+    usage: "ADDRESS",
+    accepts: (args) => args.length === 1,
+    run: (context, [address = ""]) => run(context, address),
+  };
+}
+
+/** The entry points by their names in `bin`. */
+export const ENTRY_POINTS: Commands = {
+  "amend-services": amendServices,
+  "drain-agent": forAddress(drainAgent),
   "fetch-secrets": fetchSecrets,
-  ...installCommands(() => COMMANDS),
-});
+  "install-launcher": installLauncher(() => COMMANDS),
+  "keep-images": keepImages(nodeLargeFiles()),
+  "relieve-agent": forAddress(relieveAgent),
+  "remove-job": REMOVE_JOB,
+  "reuse-agent": forAddress(reuseAgent),
+  status,
+  "stop-service": stopService,
+  "stop-task": stopTask,
+  "tell-status": tellStatus,
+};
+
+export const COMMANDS: Commands = withFormatGuard(ENTRY_POINTS);

@@ -1,7 +1,7 @@
 /** The content that a deploy uploads for a service or a job. */
-import { createHash } from "crypto";
 import type { Installation, Owner, Secrets, Upload } from "../../../lib/contracts/requests/deploys";
 import { parseJson, type TaskInfo, type Variable } from "../../runtime/model/definition";
+import { sha256 } from "../../runtime/model/sha256";
 import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
 import { storeArchive } from "../model/task-files";
@@ -89,8 +89,4 @@ export function installFiles(
 ): void {
   if (!storeArchive(host, name, definition, upload.archive))
     throw new Failure(`${name}: the uploaded files are missing or damaged; deploy again`);
-}
-
-export function sha256(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
 }

@@ -1,6 +1,7 @@
-import { hostOf, type MasterState } from "../../runtime/model/mesos-json";
+import type { MasterState } from "../../runtime/model/mesos-json";
 import { groupBy } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
+import { otherMasters, Poll } from "../daemon/poll";
 import {
   type Completion,
   isFinal,
@@ -22,20 +23,20 @@ export class Completions implements Part {
   private readonly changed = new Set<string>();
   /** The answers of the other masters that no step has read yet, by replica. */
   private heard?: ReadonlyMap<string, readonly Shared[]>;
-  /** When they have last answered, by `Clock.elapsed`, and under which leader. */
-  private asked?: { readonly at: number; readonly leader?: string };
-  private isAsking = false;
+  private readonly poll: Poll;
   private published?: string;
 
   /** @param moreLines gives further lines for the shared file, whose metrics the agents pass on too */
   constructor(
     private readonly launcher: Launcher,
     private readonly moreLines: () => string,
-  ) {}
+  ) {
+    this.poll = new Poll(launcher);
+  }
 
   /** Whether this host has asked the others since the last election. Until then, it may lack a completion. */
   public get isCurrent(): boolean {
-    return this.asked !== undefined && this.asked.leader === this.launcher.view.leader?.id;
+    return this.poll.isCurrent;
   }
 
   public reload(): void {
@@ -58,14 +59,13 @@ export class Completions implements Part {
 
   public step(): undefined {
     if (this.watched().length > 0) {
-      this.askOthers();
+      this.poll.repeat(this.launcher.host.periods.VIEW_SEC / 2, () => this.hearOthers());
       this.copyHeard();
       this.reloadChanged();
       if (this.launcher.leads && this.isCurrent) this.followMesos();
       this.reloadChanged();
     }
     this.publish();
-    return undefined;
   }
 
   /** Returns whether the disk has taken it. */
@@ -87,20 +87,11 @@ export class Completions implements Part {
     ));
   }
 
-  private askOthers(): void {
-    const { host, view } = this.launcher;
-    const { clock, mesos, periods } = host;
-    if (this.isAsking || (this.isCurrent && clock.elapsed() - (this.asked?.at ?? 0) < periods.VIEW_SEC / 2))
-      return;
-    const others = mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
-    this.isAsking = true;
-    void fetchShared(host, others).then((texts) => {
-      const shared = texts.flatMap(parseShared);
-      if (!this.isCurrent || shared.length > 0) this.launcher.wake();
-      this.heard = groupBy(shared, ({ replica }) => replica);
-      this.asked = { at: clock.elapsed(), leader: view.leader?.id };
-      this.isAsking = false;
-    });
+  private async hearOthers(): Promise<void> {
+    const { host } = this.launcher;
+    const shared = (await fetchShared(host, otherMasters(host))).flatMap(parseShared);
+    if (!this.isCurrent || shared.length > 0) this.launcher.wake();
+    this.heard = groupBy(shared, ({ replica }) => replica);
   }
 
   private copyHeard(): void {

@@ -1,8 +1,8 @@
 /** The file that Mesos serves to the other masters and to agents: a line of JSON with the completions, and then their metrics. */
 import { parseJson } from "../../runtime/model/definition";
-import { hostOf } from "../../runtime/model/mesos-json";
 import type { Paths } from "../../runtime/model/paths";
 import type { Host } from "../../runtime/system/ports";
+import { otherMasters } from "../daemon/poll";
 import type { Service } from "../model/declared";
 import type { Shared } from "./rules";
 
@@ -12,9 +12,9 @@ export const COMPLETIONS_ASSET = "cdktf-mesos-completions";
 export const sharedFile = ({ run }: Paths): string => `${run}/completions`;
 
 /** The endpoints of the other masters that have such a file. */
-export function otherLaunchers({ mesos, address, files, paths }: Host): string[] {
-  if (files.read(`${paths.root}/etc/launchers`)?.trim() === "1") return [];
-  return mesos.masters().filter((endpoint) => hostOf(endpoint) !== address);
+export function otherLaunchers(host: Host): string[] {
+  if (host.files.read(`${host.paths.root}/etc/launchers`)?.trim() === "1") return [];
+  return otherMasters(host);
 }
 
 /** Fetches the file from these masters. An entry is undefined if its master does not serve it. */
@@ -46,4 +46,16 @@ function sharedOf({ wanted, installed }: Service): Shared[] {
     const completion = completions.get(id);
     return completion === undefined ? [] : { id, replica, hash, declaredAt, completion };
   });
+}
+
+/** A further line of the file. It is empty without entries. */
+export function sharedLine(topic: "jobs" | "removals" | "scales", entries: readonly unknown[]): string {
+  return entries.length === 0 ? "" : `${topic} ${JSON.stringify(entries)}\n`;
+}
+
+/** The entries in that line of all other masters that answer. */
+export async function askOthers<Entry>(host: Host, topic: "jobs" | "removals" | "scales"): Promise<Entry[]> {
+  const lines = (await fetchShared(host, otherLaunchers(host))).flatMap((text = "") => text.split("\n"));
+  const own = lines.filter((line) => line.startsWith(`${topic} `));
+  return own.flatMap((line) => parseJson<Entry[]>(line.slice(topic.length)) ?? []);
 }

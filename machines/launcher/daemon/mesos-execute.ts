@@ -1,6 +1,7 @@
 import { dirname } from "path";
 import { EXECUTE_ADDRESS } from "../../../lib/contracts/ports";
 import { isLive } from "../../runtime/model/mesos-json";
+import { parseSettings } from "../../runtime/model/settings";
 import type { Host, RunningProcess } from "../../runtime/system/ports";
 import { continuesUpdate, isNoise, parseUpdate, type Status, UPDATE } from "./execute-output";
 
@@ -45,7 +46,8 @@ export function startExecute(host: Host, submission: Submission, to: ExecuteList
   ];
   // Nothing connects to it. By default, it would wait for a random time before it connects to the master.
   const environment = {
-    ...tlsSettings(host),
+    // A deploy can turn TLS on or off while the launcher runs.
+    ...parseSettings(files.read(`${paths.secrets}/tls.env`)),
     LIBPROCESS_IP: EXECUTE_ADDRESS,
     MESOS_CONNECTION_DELAY_MAX: "1ms",
     // It lives until the image is pulled. By default, glibc would keep the memory of all its copies of the files that long.
@@ -72,12 +74,4 @@ export function startExecute(host: Host, submission: Submission, to: ExecuteList
     { environment },
     { line, ended: (code) => (flush(), to.ended(code)) },
   );
-}
-
-/** The variables with which Mesos' programs use TLS, in the format of systemd. A deploy can turn it on or off while the launcher runs. */
-function tlsSettings({ files, paths }: Host): Record<string, string> {
-  const lines = (files.read(`${paths.secrets}/tls.env`) ?? "").matchAll(
-    /^[ \t]*(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm,
-  );
-  return Object.fromEntries([...lines].map(([, name = "", , value = ""]) => [name, value]));
 }

@@ -1,9 +1,9 @@
 /** The interface between the launcher's process and its parts: services, jobs, routes and events. */
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import type { TaskId } from "../../runtime/model/ids";
 import type { MasterState } from "../../runtime/model/mesos-json";
 import type { Leader, Task, View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import type { ClusterEvent } from "../events/event";
 import type { Service } from "../model/declared";
 import type { VolumeClaims } from "./volume-claims";
 

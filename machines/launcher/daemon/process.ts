@@ -1,8 +1,8 @@
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import type { TaskId } from "../../runtime/model/ids";
 import type { MasterState } from "../../runtime/model/mesos-json";
 import type { Task, View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import type { ClusterEvent } from "../events/event";
 import { leads, readService, readServices, type Service } from "../model/declared";
 import { readRemovals, type Removals } from "../model/removals";
 import { Frameworks } from "./frameworks";

@@ -1,20 +1,20 @@
 import { onlyService } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import { addressesPart } from "../addresses/publisher";
+import { AddressPublisher } from "../addresses/publisher";
 import type { LauncherClient } from "../commands/command";
 import { ownContext } from "../commands/run-command";
 import { Completions } from "../completions/keeper";
 import { AbandonedDrains } from "../drains/abandoned";
 import { damagePart } from "../events/damage";
-import { eventsPart } from "../events/recorder";
+import { EventRecorder } from "../events/recorder";
 import { Feed } from "../feed/feed";
 import { laggardsPart } from "../feed/laggards";
 import { JobRunner } from "../jobs/job-runner";
 import { namesPart } from "../names/publisher";
 import { pinsPart } from "../pins/pinner";
-import { protectionPart } from "../protection/publisher";
+import { ProtectionPublisher } from "../protection/publisher";
 import { SharedRemovals } from "../removals/keeper";
-import { routesPart } from "../routes/publisher";
+import { RoutesPublisher } from "../routes/publisher";
 import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
@@ -43,7 +43,7 @@ export function startLauncher(host: Host): LauncherClient {
     // Before the services, which would take the leader's rollback for a missed update.
     new UpdateWatch(launcher, context),
     pinsPart(launcher),
-    addressesPart(launcher, network),
+    new AddressPublisher(launcher, network),
     removals,
     scales,
     new Autoscaler(launcher, routes, scales),
@@ -51,13 +51,13 @@ export function startLauncher(host: Host): LauncherClient {
     services,
     jobs,
     new AbandonedDrains(launcher, context),
-    routesPart(launcher, routes),
+    new RoutesPublisher(launcher, routes),
     namesPart(launcher, network),
-    protectionPart(launcher, network),
+    new ProtectionPublisher(launcher, network),
     feed,
     laggardsPart(launcher, feed),
     damagePart(launcher),
-    eventsPart(launcher),
+    new EventRecorder(launcher),
   ]);
   return client;
 }

@@ -1,5 +1,5 @@
 import type { AgentJson } from "../../runtime/model/mesos-json";
-import { reuse } from "../commands/agents/reuse-agent";
+import { reuse } from "../commands/agents/drains";
 import type { Context } from "../commands/command";
 import type { Launcher, Part } from "../daemon/part";
 import { askToDrain } from "./drain";
@@ -43,7 +43,6 @@ export class AbandonedDrains implements Part {
       closed.busyAt = now;
       this.undo(agent).catch((error: Error) => host.log(`cannot undo the drain: ${error.message}`));
     }
-    return undefined;
   }
 
   private async undo({ id, hostname, drain_info: drain }: AgentJson): Promise<void> {

@@ -1,9 +1,10 @@
 /** Derives events from the differences between a view and the recorded state. */
+import { withoutEscapes } from "../../../lib/contracts/escapes";
+import type { ClusterEvent, TaskEventKind } from "../../../lib/contracts/requests/logs";
 import { parseTaskId } from "../../runtime/model/ids";
 import type { StatusV1 } from "../../runtime/model/mesos-json";
 import type { Agent, Leader, Task } from "../../runtime/model/view";
 import { reasonOf } from "../model/attempts";
-import { type ClusterEvent, plainLine, type TaskEventKind } from "./event";
 import type { Known, KnownRun } from "./known";
 
 export function leaderEvents(known: Known, { address, electedAt }: Leader): ClusterEvent[] {
@@ -67,4 +68,14 @@ export function endEvent(time: number, framework: string, run: KnownRun, end: En
   const reason = end.why ?? (isKilledByCheck ? "its health check failed" : reasonOf(end));
   const event = taskEvent(hasFailed ? "failed" : "ended", time, framework, run);
   return { ...event, state, reason: plainLine(reason ?? "") || undefined };
+}
+
+const MOST_CHARACTERS = 300;
+
+/** One short line without control characters. Mesos' messages can contain text from tasks and registries. */
+export function plainLine(text: string): string {
+  const line = withoutEscapes(text)
+    .replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ")
+    .trim();
+  return line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
 }

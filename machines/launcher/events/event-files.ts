@@ -2,9 +2,9 @@
  * The folder `events` has numbered files with a line of JSON for each event. The oldest is removed when a new one begins. `known.json`
  * has the state after all events before the newest file.
  */
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
-import type { ClusterEvent } from "./event";
 import { Known, type KnownJson } from "./known";
 
 /** Together about 20,000 events. A file is small, because `events --follow` reads the newest one every second. */

@@ -1,20 +1,25 @@
+import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
 import { isLive } from "../../runtime/model/mesos-json";
 import { isSettled, type Task, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import { attemptsIn } from "../model/attempts";
 import { AGENT_OUT_OF_MEMORY, isKilledByAgent, parseLimitation } from "../model/memory";
-import { agentEvents, changesOf, type End, endEvent, leaderEvents, rounded, taskEvent } from "./changes";
-import { type ClusterEvent, plainLine } from "./event";
+import {
+  agentEvents,
+  changesOf,
+  type End,
+  endEvent,
+  leaderEvents,
+  plainLine,
+  rounded,
+  taskEvent,
+} from "./changes";
 import { EventWriter } from "./event-files";
 import type { Known } from "./known";
 
 /** Records starts, ends, moves and failures. Every master does, so that the history survives the loss of one. */
-export function eventsPart(launcher: Launcher): Part {
-  return new Recorder(launcher);
-}
-
-class Recorder implements Part {
+export class EventRecorder implements Part {
   private readonly writer: EventWriter;
   private readonly known: Known;
   private compared?: View;
@@ -35,12 +40,11 @@ class Recorder implements Part {
 
   public step(): undefined {
     const { view, host } = this.launcher;
-    if (view === this.compared || view.leader === undefined) return undefined;
+    if (view === this.compared || view.leader === undefined) return;
     this.compared = view;
     this.writer.write(leaderEvents(this.known, view.leader));
     // The tasks of agents that a new leader lacks would seem to have ended.
     if (isSettled(view, host.clock.now(), host.periods)) this.compare(view, rounded(host.clock.now()));
-    return undefined;
   }
 
   /** Views miss a task that runs only for a moment. Health comes from views alone, because they may be older than an update. */

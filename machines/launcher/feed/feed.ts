@@ -49,7 +49,7 @@ export class Feed implements Part, FeedHandlers {
     const { host, view } = this.launcher;
     // A cluster that this library has not set up has no secret, and no agent that follows.
     if (this.server === undefined && secretOf(host, "network")) this.server = new FeedServer(host, this);
-    if (this.server === undefined) return undefined;
+    if (this.server === undefined) return;
     if (view.leader !== undefined && view !== this.last?.view)
       this.last = { view, at: host.clock.elapsed(), leads: leads(host, view) };
     const { role } = this;
@@ -60,7 +60,6 @@ export class Feed implements Part, FeedHandlers {
       else if (role === "leader") this.launcher.wake();
       topic.isWanted = role === "leader" || topic.subscribers.size > 0;
     }
-    return undefined;
   }
 
   public subscribed(topic: Broadcast, subscriber: Subscriber): void {

@@ -10,8 +10,10 @@
  *
  * For commands, the process also writes why runs do not start: see `statusFiles`.
  */
+import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { JobSettings } from "../../../lib/contracts/task-spec";
 import { parseJson } from "../../runtime/model/definition";
+import { namesWith } from "../../runtime/model/paths";
 import type { Store } from "../../runtime/system/ports";
 import { parseRuns, type Run } from "./runs";
 
@@ -82,10 +84,7 @@ export function statusFiles({ paths }: Store) {
   };
 }
 
-export function jobNames({ files, paths }: Store): string[] {
-  const names = files.list(paths.jobs).filter((file) => file.endsWith(".job"));
-  return names.map((file) => file.slice(0, -".job".length));
-}
+export const jobNames = ({ files, paths }: Store): string[] => namesWith(files.list(paths.jobs), ".job");
 
 /**
  * Undefined if this master has no such job.
@@ -103,4 +102,9 @@ export function readJob(host: Store, name: string, runs?: readonly Run[]): Job |
     runs: runs ?? parseRuns(host.files.read(jobFile(host, name, "runs"))),
     refusal: refusal === null ? undefined : { at: Number(refusal[1]), why: refusal[2] ?? "" },
   };
+}
+
+/** Undefined if the file is missing or damaged. */
+export function readJobDefinition(host: Store, job: string): TaskInfo | undefined {
+  return parseJson<TaskInfo>(host.files.read(jobFile(host, job, "json")));
 }

@@ -1,14 +1,9 @@
 /** Masters copy the last runs of each job from each other. One that is new, or was away, would otherwise repeat a run that no agent remembers. */
-import { parseJson } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
-import { fetchShared, otherLaunchers } from "../completions/shared-file";
+import { askOthers, otherLaunchers, sharedLine } from "../completions/shared-file";
 import type { Launcher } from "../daemon/part";
 import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";
 import { hasSucceeded, isAssumed, lineOf, parseRuns, type Run } from "./runs";
-
-/** Begins the line with the jobs, in the file that masters share. */
-const PREFIX = "jobs ";
 
 /** The pause between two questions to the other masters under the same leader, in seconds. */
 const PAUSE_SEC = 30;
@@ -19,13 +14,6 @@ const PUBLIC_WORDS = /^Command (?:exited with status \d+|terminated with signal 
 export interface SharedJob extends Pick<Job, "name" | "hash" | "declaredAt"> {
   /** Lines of its record. */
   readonly runs: string;
-}
-
-/** The jobs of the other masters that answer. */
-export async function askForJobs(host: Host): Promise<SharedJob[]> {
-  const texts = await fetchShared(host, otherLaunchers(host));
-  const lines = texts.flatMap((text = "") => text.split("\n").filter((line) => line.startsWith(PREFIX)));
-  return lines.flatMap((line) => parseJson<SharedJob[]>(line.slice(PREFIX.length)) ?? []);
 }
 
 export class SharedRuns {
@@ -55,7 +43,7 @@ export class SharedRuns {
     const [at, { subject }] = [host.clock.elapsed(), this];
     if (this.isAsking || (this.isCurrent && at - (this.asked?.at ?? 0) < PAUSE_SEC)) return undefined;
     this.isAsking = true;
-    return askForJobs(host).then((jobs) => {
+    return askOthers<SharedJob>(host, "jobs").then((jobs) => {
       this.isAsking = false;
       this.asked = { at, subject };
       this.store.learn(jobs.flatMap(({ runs }) => parseRuns(runs)).filter((run) => this.counts(run)));
@@ -69,7 +57,7 @@ export class SharedRuns {
     if (last?.jobs.length === jobs.length && jobs.every((job, index) => job === last.jobs[index]))
       return last.text;
     const isShared = jobs.length > 0 && otherLaunchers(this.launcher.host).length > 0;
-    this.published = { jobs, text: isShared ? `${PREFIX}${JSON.stringify(jobs.map(sharedOf))}\n` : "" };
+    this.published = { jobs, text: isShared ? sharedLine("jobs", jobs.map(sharedOf)) : "" };
     return this.published.text;
   }
 

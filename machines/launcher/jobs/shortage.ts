@@ -2,6 +2,7 @@
 import type { TaskInfo } from "../../runtime/model/definition";
 import { type Agent, groupBy, type View } from "../../runtime/model/view";
 import { inUse, type Service } from "../model/declared";
+import { amountOf } from "../model/room";
 
 type Resources = TaskInfo["resources"];
 
@@ -46,8 +47,7 @@ export function shortageOf(needs: Resources, agents: readonly Occupied[]): strin
     return `the group "${group.name.slice("group-".length)}" has no agent. Add one, or change its 'agentGroup'`;
 
   const suitable = agents.filter((agent) => mayRun(agent, needs));
-  const lacks = (agent: Occupied, size: Size): boolean =>
-    leftOn(agent, size) < sum([{ resources: needs }], size);
+  const lacks = (agent: Occupied, size: Size): boolean => leftOn(agent, size) < amountOf(needs, size.name);
   const scarce = SIZES.filter((size) => suitable.some((agent) => lacks(agent, size)));
   const [first] = scarce;
   if (first === undefined || suitable.some((agent) => !scarce.some((size) => lacks(agent, size))))
@@ -57,7 +57,7 @@ export function shortageOf(needs: Resources, agents: readonly Occupied[]): strin
   const rooms = suitable
     .sort((a, b) => leftOn(b, first) - leftOn(a, first))
     .map((agent) => `${agent.hostname} has ${each((size) => roomText(agent, size))}`);
-  const needed = each((size) => `${sum([{ resources: needs }], size)} ${size.unit}`);
+  const needed = each((size) => `${amountOf(needs, size.name)} ${size.unit}`);
   return (
     `it needs ${needed}, but ${firstOf(rooms)}. ` +
     `Lower ${each(({ property }) => `'${property}'`)} of the job or of services there, or use a larger machine`
@@ -84,8 +84,7 @@ function leftOn({ resources, replicas }: Occupied, size: Size): number {
 }
 
 function sum(tasks: readonly { readonly resources: Resources }[], { name }: Size): number {
-  const all = tasks.flatMap(({ resources }) => resources).filter((one) => one.name === name);
-  return rounded(all.reduce((total, one) => total + (one.type === "SCALAR" ? one.scalar.value : 0), 0));
+  return rounded(tasks.reduce((total, { resources }) => total + amountOf(resources, name), 0));
 }
 
 /** Mesos counts thousandths. */

@@ -1,4 +1,4 @@
-import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
+import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import { fillId, type TaskId } from "../../runtime/model/ids";
 import type { View } from "../../runtime/model/view";
 import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
@@ -11,7 +11,7 @@ import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
 import { notEnded, volumesObstacle } from "../services/volumes";
-import { isPaused, jobFile } from "./job-files";
+import { isPaused, jobFile, readJobDefinition } from "./job-files";
 
 export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted" | "line">;
 
@@ -32,7 +32,7 @@ const PAUSED =
 export async function startRun(launcher: Launcher, start: Start): Promise<Outcome> {
   const { host } = launcher;
   const { id, service } = start.task;
-  const installed = parseJson<TaskInfo>(host.files.read(jobFile(host, service, "json")));
+  const installed = readJobDefinition(host, service);
   if (installed === undefined) return refused(damageText(jobFile(host, service, "json")));
   const damaged = [jobFile(host, service, "job"), amendmentFile(host, service)].find((one) =>
     isDamaged(host, one),

@@ -1,15 +1,15 @@
 /** Derives the definitions that this master stores and starts from the specs that deploys upload. */
-import { createHash } from "crypto";
 import { taskInfo } from "../../../lib/contracts/task-info";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { LABELS, type TaskInfo } from "../../runtime/model/definition";
+import { sha256 } from "../../runtime/model/sha256";
 
 /** The first health check would mostly fail if it came at once, and the next one is seconds away. */
 const FIRST_CHECK_SEC = 2;
 
 /** The hash by which launchers tell the versions of a service apart. All its replicas have the same. */
 export function hashOf(spec: TaskVersion): string {
-  return createHash("sha256").update(JSON.stringify(spec)).digest("hex");
+  return sha256(JSON.stringify(spec));
 }
 
 /** The definition of one task, without the values of its secrets. */

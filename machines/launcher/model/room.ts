@@ -21,3 +21,18 @@ function holds(ranges: string | number | undefined, number: number): boolean {
   const pairs = [...String(ranges ?? "").matchAll(/(\d+)-(\d+)/g)];
   return pairs.some(([, from, to]) => Number(from) <= number && number <= Number(to));
 }
+
+/** The amount of a resource such as `cpus` that a task asks for, or 0. */
+export function amountOf(needs: readonly (Scalar | Ranges)[], name: string): number {
+  return needs.find((one): one is Scalar => one.name === name && one.type === "SCALAR")?.scalar.value ?? 0;
+}
+
+/** The amount that no task has taken. Mesos counts thousandths. */
+export function freeOn({ resources, used }: Agent, name: string): number {
+  return Math.round((Number(resources[name] ?? 0) - Number(used[name] ?? 0)) * 1000) / 1000;
+}
+
+/** Like `0.5 CPUs and 256 MiB`. */
+export function needsText(needs: readonly (Scalar | Ranges)[]): string {
+  return `${amountOf(needs, "cpus")} CPUs and ${amountOf(needs, "mem")} MiB`;
+}

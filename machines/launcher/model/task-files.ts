@@ -2,10 +2,12 @@
  * The files that tasks mount. `files/NAME/HASH` has an archive of a service or a job, in base64. All its replicas share it, and their
  * definitions have only the hash.
  */
-import { createHash, randomBytes } from "crypto";
+import { randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import { FILE_PREFIX, type TaskInfo, type Variable } from "../../runtime/model/definition";
+import { attempt } from "../../runtime/model/errors";
+import { sha256 } from "../../runtime/model/sha256";
 import type { Store } from "../../runtime/system/ports";
 
 const folderOf = ({ paths }: Store, name: string): string => `${paths.root}/files/${name}`;
@@ -39,14 +41,8 @@ export function storeArchive(
 
 /** Whether an archive of a service or a job is whole, and has this hash: the `shortHash` of its SHA-256. */
 export function hasHash(archive: string, name: string, hash: string): boolean {
-  try {
-    const sum = createHash("sha256")
-      .update(gunzipSync(Buffer.from(archive, "base64")))
-      .digest("hex");
-    return hash === shortHash(sum, name);
-  } catch {
-    return false;
-  }
+  const content = attempt(() => gunzipSync(Buffer.from(archive, "base64")));
+  return content !== undefined && hash === shortHash(sha256(content), name);
 }
 
 /**

@@ -2,10 +2,12 @@
 import { applicationRows, processRows, taskRows } from "../../runtime/feed/name-rows";
 import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../runtime/feed/network-tables";
 import type { MasterState } from "../../runtime/model/mesos-json";
+import type { Paths } from "../../runtime/model/paths";
 import { isSettled } from "../../runtime/model/view";
+import type { Handler } from "../api/handler";
+import { holding, requireName } from "../commands/command";
 import type { Launcher, Part } from "../daemon/part";
-import type { TopicWriter } from "../feed/topic-writer";
-import { applicationsFolder } from "./name-files";
+import type { TopicWriter } from "../feed/broadcast";
 
 export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   const { clock, files, paths, periods } = launcher.host;
@@ -42,3 +44,18 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
 
   return { step, reload };
 }
+
+/** The folder with a file for each application, with the aliases that its last deploy has declared. */
+export const applicationsFolder = ({ root }: Paths): string => `${root}/applications`;
+
+export const declareAliases: Handler<"declare-aliases"> = {
+  isHosted: () => true,
+  run: (context, { aliases }) =>
+    holding(context, "aliases", async () => {
+      const { files, paths } = context;
+      files.makeFolder(applicationsFolder(paths), 0o755);
+      for (const [application, names] of Object.entries(aliases))
+        files.write(`${applicationsFolder(paths)}/${requireName(application)}`, `${names.join(" ")}\n`);
+      await context.launcher.reload();
+    }),
+};

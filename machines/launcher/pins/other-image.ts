@@ -1,8 +1,8 @@
 /** Definitions with another image than the declared one, after a pull or a rollback. */
 import { spreadResource } from "../../../lib/contracts/task-info";
 import { LABELS, type TaskInfo } from "../../runtime/model/definition";
+import { sha256 } from "../../runtime/model/sha256";
 import { Failure } from "../commands/command";
-import { sha256 } from "../commands/upload";
 import { hashOf } from "../model/derivation";
 
 const hashWithImage = (declaredHash: string, image: string): string => sha256(`${declaredHash} ${image}\n`);

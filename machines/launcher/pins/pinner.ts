@@ -11,8 +11,18 @@ import { jobFile, jobNames } from "../jobs/job-files";
 import { parseRuns } from "../jobs/runs";
 import { readDefinition, type Service } from "../model/declared";
 import { historyFile } from "./history";
-import { isDigest, isFloating, pinFile, pinsFolder, pulledDigest, readPin, tagOf, writePin } from "./pins";
-import { reportedDigest, type Start } from "./reported-digest";
+import {
+  isDigest,
+  isFloating,
+  pinFile,
+  pinsFolder,
+  pulledDigest,
+  readPin,
+  reportedDigest,
+  type Start,
+  tagOf,
+  writePin,
+} from "./pins";
 
 /** The pause between two questions for a digest doubles up to this, in seconds. */
 const LONGEST_PAUSE_SEC = 3600;
@@ -53,7 +63,6 @@ export function pinsPart(launcher: Launcher): Part {
         host.log(`${start.id}: cannot pin its image: ${error.message}`),
       );
     }
-    return undefined;
   }
 
   function goodRun({ name, hashes }: Unpinned): Start | undefined {

@@ -4,10 +4,12 @@
  *
  * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as on a plain Mesos.
  */
+import { DIGEST_FILE } from "../../../lib/contracts/image-settings";
 import { isTag, tagKey } from "../../../lib/contracts/pin-format";
 import { imageOf, type TaskInfo } from "../../runtime/model/definition";
-import type { View } from "../../runtime/model/view";
-import type { Store } from "../../runtime/system/ports";
+import type { Task, View } from "../../runtime/model/view";
+import type { Host, Store } from "../../runtime/system/ports";
+import { readNote } from "../commands/reports/sandbox";
 
 export const pinsFolder = ({ paths }: Store): string => `${paths.root}/pins`;
 
@@ -65,4 +67,14 @@ function withCachedImage(definition: TaskInfo, name: string): TaskInfo {
   const { container } = definition;
   const image = { type: "DOCKER", cached: true, docker: { name } } as const;
   return { ...definition, container: { ...container, mesos: { ...container.mesos, image } } };
+}
+
+/** A task, or a run of a job. */
+export type Start = Pick<Task, "id" | "framework" | "agent">;
+
+/** Asks an agent for the digest of a task's image. Undefined if it does not answer, or does not run our programs. */
+export async function reportedDigest(host: Host, view: View, start: Start): Promise<string | undefined> {
+  // The task can change the file, and so choose another image of the same repository, but no more.
+  const digest = await readNote(host, view, { ...start, task: start.id }, DIGEST_FILE);
+  return isDigest(digest) ? digest : undefined;
 }

@@ -5,19 +5,18 @@ import {
   isAnyProtected,
   type Member,
   MEMBERS,
-  type Policies,
   POLICIES,
+  type Policies,
 } from "../../runtime/feed/network-tables";
 import type { Rows } from "../../runtime/feed/table";
 import { hostOf, isLive } from "../../runtime/model/mesos-json";
 import { type Agent, isSettled, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
-import type { TopicWriter } from "../feed/topic-writer";
+import type { TopicWriter } from "../feed/broadcast";
 import { amendedNames, amendmentFile } from "../model/amendment";
 import { isDamaged } from "../model/damage";
 import { membersOf } from "./members";
 import { Newcomers } from "./newcomers";
-import { servicesWithOneOffs, withOwnNetworks } from "./one-offs";
 import { type Policy, readPolicy } from "./policies";
 import { RefusalLog } from "./refusal-log";
 
@@ -34,11 +33,7 @@ interface Published {
   readonly policies: Policies;
 }
 
-export function protectionPart(launcher: Launcher, writer: TopicWriter): Part {
-  return new Publisher(launcher, writer);
-}
-
-class Publisher implements Part {
+export class ProtectionPublisher implements Part {
   private readonly policies = new Map<string, Policy>();
   private readonly refusals: RefusalLog;
   private readonly newcomers: Newcomers;
@@ -101,7 +96,6 @@ class Publisher implements Part {
     writer.set(MEMBERS, published?.members);
     writer.set(AGENTS, published?.agents);
     writer.set(POLICIES, published?.policies);
-    return undefined;
   }
 
   private forgetRemoved({ tasks }: View): void {
@@ -140,4 +134,21 @@ class Publisher implements Part {
 
 function addressesOf(agents: readonly Agent[]): string[] {
   return agents.map(({ endpoint }) => hostOf(endpoint)).filter(isAddress);
+}
+
+/** The services that have a one-off task. It counts as a replica, so it has their links. */
+export function servicesWithOneOffs({ visitors = [] }: View): string[] {
+  return [...new Set(visitors.flatMap(({ service }) => service ?? []))].sort();
+}
+
+/** Gives each of these services a network of its own, in which a one-off task reaches the replicas, as in `run db -- psql -h db`. */
+export function withOwnNetworks(policies: Policies, services: readonly string[]): Policies {
+  const all = new Map(policies);
+  for (const service of services) {
+    const policy = policies.get(service);
+    // No application has an empty name.
+    if (policy?.mode !== undefined)
+      all.set(service, { ...policy, networks: [...(policy.networks ?? []), `/${service}`] });
+  }
+  return all;
 }

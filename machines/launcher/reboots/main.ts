@@ -3,6 +3,7 @@
  * tasks has no launcher.
  */
 import { statSync } from "fs";
+import { unlessMissing } from "../../runtime/model/errors";
 import { pathsOf } from "../../runtime/model/paths";
 import { durableFiles } from "../../runtime/system/durable-files";
 import { nodeClock } from "../../runtime/system/node-clock";
@@ -12,14 +13,7 @@ import { nodeProcesses } from "../../runtime/system/node-processes";
 import { hold, status, step } from "./commands";
 import { type FirstMaster, rebootPaths } from "./first-master";
 
-function changedAt(path: string): number | undefined {
-  try {
-    return statSync(path).mtimeMs / 1000;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
-}
+const changedAt = (path: string) => unlessMissing(() => statSync(path).mtimeMs / 1000);
 
 function thisMaster(): FirstMaster {
   // Tests keep the files of the system in a folder of their own.

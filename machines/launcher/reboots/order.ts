@@ -1,5 +1,6 @@
 /** Carries out the rules of reboots, one step in each process. All that a later step needs is in files. */
 import type { MasterState } from "../../runtime/model/mesos-json";
+import { readRouterSettings } from "../../runtime/router/routes";
 import type { FirstMaster } from "./first-master";
 import { closedFor } from "./hours";
 import { commonObstacle, taskObstacles } from "./obstacles";
@@ -136,12 +137,12 @@ async function examine(host: FirstMaster, plan: Plan | undefined, turn: Turn): P
   const runsTasks = isAgent(host, turn);
   const boot = (await askMachines(host, [turn.address]))[0]?.boot;
   const hasRebooted = boot !== undefined && boot !== turn.boot;
-  const router = readLine(host, `${host.paths.routerSettings}/settings.json`);
+  const { networkBalancer = false } = readRouterSettings(host.files, host.paths.routerSettings);
   return {
     boot,
     isBack: hasRebooted && (!runsTasks || activeAgents(await askLeader(host)).includes(turn.address)),
     hasLeft: await hasLeft(host, plan, turn),
-    isBehindBalancer: runsTasks && router.includes('"networkBalancer":true'),
+    isBehindBalancer: runsTasks && networkBalancer,
     areRebootsOn: plan !== undefined,
   };
 }

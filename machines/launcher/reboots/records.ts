@@ -1,5 +1,6 @@
 /** The first master's settings and its records of reboots, which outlast its own reboot. Only this machine's clock counts. */
 import { dirname } from "path";
+import { parseSettings } from "../../runtime/model/settings";
 import type { FirstMaster } from "./first-master";
 import { zoneOfRegion } from "./hours";
 import type { Boot, Turn } from "./turn-rules";
@@ -25,13 +26,13 @@ export function readPlan(host: FirstMaster): Plan | undefined {
     isElastic: agents.endsWith("+"),
     masters: Number(masters),
     hours,
-    zone: zone ?? zoneOfRegion(setting(host, host.paths.facts, "NODE_ZONE")),
+    zone: zone ?? zoneOfRegion(parseSettings(host.files.read(host.paths.facts)).NODE_ZONE ?? ""),
   };
 }
 
 /** The addresses of all masters. */
 export function readMasters(host: FirstMaster): string[] {
-  return setting(host, host.paths.settings, "MASTERS").split(" ");
+  return (parseSettings(host.files.read(host.paths.settings)).MASTERS ?? "").split(" ");
 }
 
 export function isAgent(host: FirstMaster, { address, hasBothRoles }: Boot): boolean {
@@ -83,8 +84,4 @@ export function readLine({ files }: FirstMaster, path: string): string {
 export function writeLine({ files }: FirstMaster, path: string, line: string): void {
   files.makeFolder(dirname(path), 0o755);
   files.write(path, `${line}\n`, 0o644);
-}
-
-function setting({ files }: FirstMaster, path: string, name: string): string {
-  return new RegExp(`^${name}="(.*)"$`, "m").exec(files.read(path) ?? "")?.[1] ?? "";
 }

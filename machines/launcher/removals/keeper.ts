@@ -1,41 +1,36 @@
-import { parseJson } from "../../runtime/model/definition";
 import { serviceLock } from "../../runtime/model/paths";
 import { clearService } from "../commands/change-of-kind";
 import type { Context } from "../commands/command";
 import { endFrameworks } from "../commands/ending";
 import { dropJob, removeOwnJobFiles } from "../commands/jobs/remove-job";
 import { readClaims } from "../commands/owners";
-import { fetchShared, otherLaunchers } from "../completions/shared-file";
+import { askOthers, otherLaunchers, sharedLine } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
+import { Poll } from "../daemon/poll";
 import { jobNames, readJob } from "../jobs/job-files";
 import { readService } from "../model/declared";
 import { readRemoved, type Removed, versionOf } from "../model/removals";
 import { pruneArchives } from "../model/task-files";
 import { isMissed, runsRemoved } from "./rules";
 
-/** Begins the line with the removals, in the file that masters share. */
-const PREFIX = "removals ";
-
 /** The pause between two questions to the other masters under the same leader, in seconds. */
 const PAUSE_SEC = 30;
-
-type Entries = [name: string, removed: Removed][];
 
 /** Tells the other masters what this one has removed, and catches up with the removals that it has missed. */
 export class SharedRemovals implements Part {
   private text?: string;
-  /** When the other masters have last answered, by `Clock.elapsed`, and under which leader. */
-  private asked?: { readonly at: number; readonly leader?: string };
-  private isAsking = false;
+  private readonly poll: Poll;
 
   constructor(
     private readonly launcher: Launcher,
     private readonly context: Context,
-  ) {}
+  ) {
+    this.poll = new Poll(launcher);
+  }
 
   /** Whether this host has asked the others since the last election. Until then, it may have a service that was removed. */
   public get isCurrent(): boolean {
-    return this.asked !== undefined && this.asked.leader === this.launcher.view.leader?.id;
+    return this.poll.isCurrent;
   }
 
   public reload(name?: string): void {
@@ -44,9 +39,7 @@ export class SharedRemovals implements Part {
   }
 
   public step(): undefined {
-    const isDue = !this.isCurrent || this.context.clock.elapsed() - (this.asked?.at ?? 0) >= PAUSE_SEC;
-    if (isDue && !this.isAsking) void this.askOthers();
-    return undefined;
+    this.poll.repeat(PAUSE_SEC, () => (otherLaunchers(this.context).length > 0 ? this.follow() : undefined));
   }
 
   /** The line for the other masters; empty without removals. */
@@ -59,23 +52,17 @@ export class SharedRemovals implements Part {
         ? readJob(this.context, name)?.hash !== version
         : !this.launcher.services.has(name),
     );
-    return (this.text = entries.length === 0 ? "" : `${PREFIX}${JSON.stringify(entries)}\n`);
+    return (this.text = sharedLine("removals", entries));
   }
 
-  private async askOthers(): Promise<void> {
+  private async follow(): Promise<void> {
     const { context, launcher } = this;
-    const [leader, others] = [launcher.view.leader?.id, otherLaunchers(context)];
-    if (others.length > 0) {
-      this.isAsking = true;
-      const texts = await fetchShared(context, others);
-      const jobs = new Set(jobNames(context));
-      for (const [name, removed] of texts.flatMap(entriesIn))
-        if (launcher.services.has(name) || jobs.has(name))
-          await this.catchUp(name, removed).catch((error: Error) => this.fail(name, error));
-      this.isAsking = false;
-      if (!this.isCurrent) launcher.wake();
-    }
-    this.asked = { at: context.clock.elapsed(), leader };
+    const entries = await askOthers<[string, Removed]>(context, "removals");
+    const jobs = new Set(jobNames(context));
+    for (const [name, removed] of entries)
+      if (launcher.services.has(name) || jobs.has(name))
+        await this.catchUp(name, removed).catch((error: Error) => this.fail(name, error));
+    if (!this.isCurrent) launcher.wake();
   }
 
   /**
@@ -121,9 +108,4 @@ export class SharedRemovals implements Part {
   private fail(name: string, error: Error): void {
     this.context.log(`${name}: cannot remove it: ${error.message}`);
   }
-}
-
-function entriesIn(text = ""): Entries {
-  const line = text.split("\n").find((one) => one.startsWith(PREFIX));
-  return parseJson<Entries>(line?.slice(PREFIX.length)) ?? [];
 }

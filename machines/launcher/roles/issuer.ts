@@ -3,13 +3,13 @@ import { BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
 import { Aws } from "../../runtime/aws/aws";
 import { assumeRole, type RoleAnswer } from "../../runtime/aws/sts";
 import type { RoleRequest } from "../../runtime/feed/messages";
-import { parseJson, type TaskInfo, valueIn } from "../../runtime/model/definition";
+import { valueIn } from "../../runtime/model/definition";
 import { isName } from "../../runtime/model/ids";
 import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../../runtime/model/mesos-json";
 import { NO_LEADER } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import type { Launcher } from "../daemon/part";
-import { jobFile } from "../jobs/job-files";
+import { readJobDefinition } from "../jobs/job-files";
 import { ROLE_LABEL, roleOf, sessionOf } from "./definition";
 
 interface Grant {
@@ -63,7 +63,7 @@ function grantOfContainer(state: MasterState, agent: AgentJson, container: strin
 
 /** `restore` runs restic outside any task. Only the agent that runs the job's backups gets its role for that. */
 function grantOfBackup(host: Host, { resources = {} }: AgentJson, name: string): Grant | undefined {
-  const job = isName(name) ? parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json"))) : undefined;
+  const job = isName(name) ? readJobDefinition(host, name) : undefined;
   const runsThere = job?.resources.some(
     (one) => one.name.startsWith(BACKUP_RESOURCE) && one.name in resources,
   );

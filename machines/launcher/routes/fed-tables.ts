@@ -2,7 +2,7 @@ import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../runtime/feed/
 import type { Table } from "../../runtime/feed/table";
 import type { Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import type { TopicWriter } from "../feed/topic-writer";
+import type { TopicWriter } from "../feed/broadcast";
 import { readShared } from "./router";
 import { lineOf } from "./served";
 import { routeLines } from "./service-routes";

@@ -1,5 +1,5 @@
-import { hostOf } from "../../runtime/model/mesos-json";
 import type { Launcher } from "../daemon/part";
+import { otherMasters } from "../daemon/poll";
 import { writeShared } from "./router";
 
 /** Keeps the marks of the other masters in the file `others`. Each is asked separately, because one that is switched off takes seconds. */
@@ -13,7 +13,7 @@ export class OtherMasters {
   /** Asks in the background, unless it has just done so, and writes what has come since the last call. */
   public follow(tickSec: number): void {
     const { host } = this.launcher;
-    const others = host.mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
+    const others = otherMasters(host);
     const answers = others.map((endpoint) => this.answers.get(endpoint));
     // Until all have been asked once, the file of an earlier process is more complete.
     if (!answers.includes(undefined)) writeShared(host, "others", answers.join(""));

@@ -2,7 +2,7 @@
 import { HOLDS } from "../../runtime/feed/route-tables";
 import type { Host } from "../../runtime/system/ports";
 import type { Launcher, Part, PollIntervals, Update } from "../daemon/part";
-import type { TopicWriter } from "../feed/topic-writer";
+import type { TopicWriter } from "../feed/broadcast";
 import { FedTables } from "./fed-tables";
 import { Holds } from "./holds";
 import { changeMarks, leavingFrameworks } from "./marks";
@@ -19,11 +19,7 @@ interface Router {
   readonly settings?: string;
 }
 
-export function routesPart(launcher: Launcher, writer: TopicWriter): Part {
-  return new Publisher(launcher, writer);
-}
-
-class Publisher implements Part {
+export class RoutesPublisher implements Part {
   private readonly host: Host;
   private readonly tables: FedTables;
   private readonly others: OtherMasters;

@@ -1,8 +1,8 @@
 /** The router on this master, which the stack with the cluster installs. Its `lib/router.sh` describes the files that masters share. */
-import { parseJson } from "../../runtime/model/definition";
 import type { Agent } from "../../runtime/model/view";
 import { encrypt, idOf } from "../../runtime/router/encryption";
-import type { Host, Store } from "../../runtime/system/ports";
+import { readRouterSettings } from "../../runtime/router/routes";
+import type { Store } from "../../runtime/system/ports";
 import { hasFormat } from "../model/format";
 
 /** Mesos serves the shared files, and need not run as root. */
@@ -16,19 +16,8 @@ export function routerSecret({ files, paths }: Store): string | undefined {
 
 /** The agents that have a router: all with the present format, but for those that AWS scales. */
 export function routersAmong({ files, paths }: Store, agents: readonly Agent[]): Agent[] {
-  const { scaledGroups = [] } =
-    parseJson<{ scaledGroups?: string[] }>(files.read(`${paths.routerSettings}/settings.json`)) ?? {};
+  const { scaledGroups = [] } = readRouterSettings(files, paths.routerSettings);
   return agents.filter((agent) => hasFormat(agent) && !scaledGroups.some((one) => one in agent.resources));
-}
-
-/** Applies a jq filter to the list of all routes in these lines, and returns the lines that it prints. */
-export async function queryRoutes(host: Host, lines: string, filter: string): Promise<string[]> {
-  const library = `${host.paths.router}/lib/router.sh`;
-  const args = ["-c", 'source "$0" && "$@"', library, "router_jq", `routes($settings[0]) | ${filter}`];
-  const { code, stdout } = await host.processes.run("bash", args, { input: `${lines}\n` });
-  // The errors of jq quote its input, which may have private keys.
-  if (code !== 0) throw new Error(`the router cannot read the routes: its jq exits with ${code}`);
-  return stdout.split("\n").filter((line) => line !== "");
 }
 
 /** Offers a text to the other masters. */

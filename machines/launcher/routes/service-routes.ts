@@ -2,14 +2,14 @@
 import type { Upload } from "../../../lib/contracts/requests/deploys";
 import type { ServiceRoutes } from "../../runtime/feed/route-tables";
 import { parseJson } from "../../runtime/model/definition";
-import { parseTaskId } from "../../runtime/model/ids";
+import { namesWith } from "../../runtime/model/paths";
 import { idOf } from "../../runtime/router/encryption";
+import { orderedRoutes, readRouterSettings, type Route } from "../../runtime/router/routes";
 import type { Host } from "../../runtime/system/ports";
-import { Failure } from "../commands/command";
+import { Failure, holding } from "../commands/command";
 import { isDamaged } from "../model/damage";
-import { queryRoutes, routerSecret, writeShared } from "./router";
-
-const LOCK_SEC = 900;
+import { type Installed, readServices } from "../model/declared";
+import { routerSecret, writeShared } from "./router";
 
 export function routesFile({ paths }: Host, name: string): string {
   return `${paths.tasks}/${name}.routes`;
@@ -25,17 +25,17 @@ export const readRouting = ({ files }: Host, file: string) => parseRouting(files
 export const routingLine = (name: string, routing: Partial<ServiceRoutes>): string =>
   `${name} ${JSON.stringify(routing)}`;
 
+/** The routes in these lines, as the routers see them. */
+export function routesIn({ files, paths }: Host, lines: readonly string[]): Route[] {
+  const services = lines.map((line) => ({ task: "", copies: 0, routes: [], ...parseRouting(line) }));
+  return orderedRoutes(services, readRouterSettings(files, paths.routerSettings));
+}
+
 /** The routes of all services, or of all but some. Damaged ones are left out: routers keep those of a service that still has replicas. */
-export function routeLines({ files, paths }: Host, except: readonly string[] = []): string[] {
-  const names = files
-    .list(paths.tasks)
-    .filter(
-      (one) =>
-        one.endsWith(".routes") &&
-        !except.includes(one.slice(0, -".routes".length)) &&
-        !isDamaged({ files }, `${paths.tasks}/${one}`),
-    );
-  return names.flatMap((name) => files.read(`${paths.tasks}/${name}`)?.trimEnd() ?? []);
+export function routeLines(host: Host, except: readonly string[] = []): string[] {
+  return namesWith(host.files.list(host.paths.tasks), ".routes")
+    .filter((name) => !except.includes(name) && !isDamaged(host, routesFile(host, name)))
+    .flatMap((name) => host.files.read(routesFile(host, name))?.trimEnd() ?? []);
 }
 
 /**
@@ -62,13 +62,14 @@ export async function prepareRoutes(
   return acceptRoutes(host, name, upload, leaving);
 }
 
-function otherServiceOnPort80({ files, paths }: Host, name: string): string | undefined {
-  for (const file of files.list(paths.tasks).filter((one) => one.endsWith(".json"))) {
-    const service = parseTaskId(file.slice(0, -".json".length))?.service;
-    if (service !== name && files.read(`${paths.tasks}/${file}`)?.includes('{"begin":80,"end":80}'))
-      return service;
-  }
-  return undefined;
+function otherServiceOnPort80(host: Host, name: string): string | undefined {
+  const hasPort = ({ resources }: Installed): boolean =>
+    resources.some(
+      (one) =>
+        one.type === "RANGES" && one.name === "ports" && one.ranges.range.some(({ begin }) => begin === 80),
+    );
+  return [...readServices(host).values()].find((one) => one.name !== name && one.installed.some(hasPort))
+    ?.name;
 }
 
 /** The caller holds the lock of the service, so no other command uses the folder. */
@@ -111,23 +112,18 @@ export async function installRoutes(host: Host, name: string, line?: string): Pr
 }
 
 /** Offers the routes of all services to the routers, and lists the names that need a certificate. */
-export async function shareRoutes(host: Host): Promise<void> {
+export function shareRoutes(host: Host): Promise<void> {
   const { files, paths } = host;
-  files.makeFolder(paths.run, 0o755);
-  const release = await files.lock(`${paths.run}/routes.lock`, LOCK_SEC);
-  if (release === undefined) throw new Failure("another change of routes has been running for 15 minutes");
-  try {
+  return holding(host, "routes", async () => {
     const secret = routerSecret(host);
     if (secret === undefined) return;
-    const routes = routeLines(host).join("\n");
+    const lines = routeLines(host);
     files.makeFolder(paths.routes, 0o755);
     // The launcher's process sees a change by this file.
-    writeShared(host, "routes.id", `${idOf(secret, routes)}\n`);
-    const names = await queryRoutes(host, routes, 'map(select(.certificate == "automatic").host) | unique[]');
-    writeShared(host, "names", names.map((name) => `${name}\n`).join(""));
-  } finally {
-    release();
-  }
+    writeShared(host, "routes.id", `${idOf(secret, lines.join("\n"))}\n`);
+    const ordered = routesIn(host, lines).filter(({ certificate }) => certificate === "automatic");
+    writeShared(host, "names", [...new Set(ordered.map((route) => `${route.host}\n`))].sort().join(""));
+  });
 }
 
 /** Removes what the launcher has left for the keeper of certificates and for its own commands. Its process must have stopped. */

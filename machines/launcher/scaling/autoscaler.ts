@@ -34,7 +34,7 @@ export class Autoscaler implements Part {
   public step(): undefined {
     const { host } = this.launcher;
     const now = host.clock.elapsed();
-    if (now < this.nextAt) return undefined;
+    if (now < this.nextAt) return;
     const services = this.scalable();
     if (services.length === 0) return (this.last = undefined);
     this.nextAt = Infinity;
@@ -42,7 +42,6 @@ export class Autoscaler implements Part {
       .then((reading) => this.take(reading))
       .catch((error: Error) => host.log(`unexpected error: ${error.stack}`))
       .then(() => (this.nextAt = now + host.periods.SAMPLE_SEC));
-    return undefined;
   }
 
   /** During an update, the load says little about either version. */

@@ -1,4 +1,5 @@
 import { MOST_REPLICAS, type ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
+import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { secondsOf } from "../../runtime/model/ids";
 import { isSettled } from "../../runtime/model/view";
 import { type Handler, Refusal } from "../api/handler";
@@ -8,9 +9,10 @@ import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands
 import { releaseRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
+import { writeScale } from "../model/scale";
 import { readVolumeUse } from "../model/volume-use";
 import { applyScale } from "./apply";
-import { choiceOf, withChoice } from "./choices";
+import { choiceOf, deployedScale, withChoice } from "./choices";
 import { obstaclesOf, type Request } from "./obstacles";
 
 function checked(numbers: ReplicaNumbers): [name: string, replicas: number][] {
@@ -97,4 +99,15 @@ function deployed(context: Context, name: string): Service {
   if (service.wanted.length === 0)
     throw new Failure(`${name}: this master has no definition of it; deploy it`);
   return service;
+}
+
+export async function installPolicy(
+  context: Context,
+  service: Service,
+  policy: LoadPolicy,
+  most: number,
+): Promise<void> {
+  await serveScales(context);
+  const { tasks } = await context.launcher.view(context.periods.VIEW_SEC, service.name);
+  writeScale(context, service.name, deployedScale(service, policy, most, tasks));
 }

@@ -1,19 +1,14 @@
 import type { Choice } from "../../../lib/contracts/scale-format";
-import { parseJson } from "../../runtime/model/definition";
 import { serviceLock } from "../../runtime/model/paths";
-import { fetchShared, otherLaunchers } from "../completions/shared-file";
+import { askOthers, otherLaunchers, sharedLine } from "../completions/shared-file";
 import type { Launcher, Part } from "../daemon/part";
+import { Poll } from "../daemon/poll";
 import { hasCompleted, inUse, readService, replicaCount, type Service } from "../model/declared";
 import { applyScale } from "./apply";
 import { withChoice } from "./choices";
 
-/** Begins the line with the choices, in the file that masters share. */
-const PREFIX = "scales ";
-
 /** The pause between two questions to the other masters while this one has no scaled service, in seconds. */
 const IDLE_SEC = 60;
-
-type Choices = [service: string, choice: Choice][];
 
 /**
  * Synchronizes the numbers of replicas between the masters, and records each change as an event.
@@ -26,15 +21,15 @@ export class Scales implements Part {
   private readonly proposals = new Map<string, Choice>();
   /** The time of each service's choice at the last step. */
   private lastTimes?: ReadonlyMap<string, number | undefined>;
-  /** When the other masters have last answered, by `Clock.elapsed`, and under which leader. */
-  private asked?: { readonly at: number; readonly leader?: string };
-  private isAsking = false;
+  private readonly poll: Poll;
 
-  constructor(private readonly launcher: Launcher) {}
+  constructor(private readonly launcher: Launcher) {
+    this.poll = new Poll(launcher);
+  }
 
   /** Whether this host has asked the others since the last election. */
   public get isCurrent(): boolean {
-    return this.asked !== undefined && this.asked.leader === this.launcher.view.leader?.id;
+    return this.poll.isCurrent;
   }
 
   /** The services that have a scale. */
@@ -47,12 +42,9 @@ export class Scales implements Part {
   }
 
   public step(): undefined {
-    const { clock, periods } = this.launcher.host;
-    const pauseSec = this.services.length > 0 ? periods.VIEW_SEC / 2 : IDLE_SEC;
-    const isDue = !this.isCurrent || clock.elapsed() - (this.asked?.at ?? 0) >= pauseSec;
-    if (isDue && !this.isAsking) void this.askOthers();
+    const pauseSec = this.services.length > 0 ? this.launcher.host.periods.VIEW_SEC / 2 : IDLE_SEC;
+    this.poll.repeat(pauseSec, () => this.follow());
     this.noteChanges();
-    return undefined;
   }
 
   /** If no other launcher takes the choice in time, this one follows it alone. */
@@ -75,18 +67,13 @@ export class Scales implements Part {
       const count = Math.max(0, replicaCount(service) - inUse(service).installed.filter(hasCompleted).length);
       return `mesos_service_scaled_replicas{master="${this.launcher.host.address}",name="${service.name}"} ${count}\n`;
     });
-    return `${PREFIX}${JSON.stringify(choices)}\n${metrics.join("")}`;
+    return sharedLine("scales", choices) + metrics.join("");
   }
 
-  private async askOthers(): Promise<void> {
-    const { host, view } = this.launcher;
-    this.isAsking = true;
-    const texts = await fetchShared(host, otherLaunchers(host));
-    for (const [name, choice] of texts.flatMap(choicesIn).sort(([, a], [, b]) => b.at - a.at))
-      await this.adopt(name, choice);
+  private async follow(): Promise<void> {
+    const choices = await askOthers<[string, Choice]>(this.launcher.host, "scales");
+    for (const [name, choice] of choices.sort(([, a], [, b]) => b.at - a.at)) await this.adopt(name, choice);
     if (!this.isCurrent && this.services.length > 0) this.launcher.wake();
-    this.asked = { at: host.clock.elapsed(), leader: view.leader?.id };
-    this.isAsking = false;
   }
 
   /** While a command changes the service, it does nothing. The choice comes again. */
@@ -120,9 +107,4 @@ export class Scales implements Part {
       launcher.note({ time, kind: "scaled", service: name, task: name, reason: scale.reason });
     }
   }
-}
-
-function choicesIn(text = ""): Choices {
-  const line = text.split("\n").find((one) => one.startsWith(PREFIX));
-  return parseJson<Choices>(line?.slice(PREFIX.length)) ?? [];
 }

@@ -1,11 +1,12 @@
 /** Reads the counters of agents and routers, and computes the load of a service from two readings. */
 import { encode } from "../../runtime/feed/messages";
-import { parseJson, type Scalar } from "../../runtime/model/definition";
-import { hostOf } from "../../runtime/model/mesos-json";
+import { parseJson } from "../../runtime/model/definition";
+import { type ExecutorUsage, hostOf } from "../../runtime/model/mesos-json";
 import type { Task } from "../../runtime/model/view";
 import type { Launcher } from "../daemon/part";
 import type { Broadcast } from "../feed/broadcast";
 import type { Service } from "../model/declared";
+import { amountOf } from "../model/room";
 import { routersAmong } from "../routes/router";
 import type { Sample } from "./rule";
 
@@ -24,12 +25,6 @@ export interface Reading {
 interface Counter {
   readonly value?: number;
   readonly at: number;
-}
-
-/** An item of an agent's `/monitor/statistics`. */
-interface Usage {
-  readonly framework_id: string;
-  readonly statistics?: Readonly<Record<string, number | undefined>>;
 }
 
 /** Asks each agent and router once, and only if one of these services needs it. */
@@ -63,7 +58,7 @@ export async function readCounters(
 }
 
 function cpuCounters(answer: string | undefined): [string, Counter][] {
-  return (parseJson<Usage[]>(answer) ?? []).map(({ framework_id: framework, statistics = {} }) => {
+  return (parseJson<ExecutorUsage[]>(answer) ?? []).map(({ framework_id: framework, statistics = {} }) => {
     const { cpus_user_time_secs: user, cpus_system_time_secs: system = 0, timestamp = NaN } = statistics;
     return [framework, { value: user === undefined ? undefined : user + system, at: timestamp }];
   });
@@ -95,7 +90,6 @@ export function loadOf(
     at,
   });
   const rates = routers.map((router) => rateOf(counter(before, router), counter(now, router)));
-  const reserved = installed[0]?.resources.find((one) => one.name === "cpus") as Scalar | undefined;
   const silent = routers[rates.indexOf(undefined)];
   const lack = cpus.includes(undefined)
     ? "an agent does not report the processor time of a replica; it needs the cgroup controller cpu"
@@ -104,7 +98,7 @@ export function loadOf(
     from: before.at,
     to: now.at,
     lack,
-    cpuPercent: (100 * sum(cpus)) / (reserved?.scalar.value ?? 1),
+    cpuPercent: (100 * sum(cpus)) / (amountOf(installed[0]?.resources ?? [], "cpus") || 1),
     requestsPerSec: sum(rates),
     // A service that is down has no load, which says nothing about its need.
     isComplete: lack === undefined && measured.every(isWarm) && tasks.some(({ isHealthy }) => isHealthy),

@@ -3,7 +3,7 @@ import type { Ranges, Scalar } from "../../runtime/model/definition";
 import type { Agent, View } from "../../runtime/model/view";
 import { damageText } from "../model/damage";
 import { isUpdating, replicaCount, type Service } from "../model/declared";
-import { hasRoom } from "../model/room";
+import { amountOf, hasRoom, needsText } from "../model/room";
 import { type VolumeUse, withShares } from "../model/volume-use";
 
 export interface Request {
@@ -85,14 +85,10 @@ function withUse(agent: Agent, needs: Needs, sign: 1 | -1): Agent {
   return { ...agent, used };
 }
 
-function amountOf(needs: Needs, name: string): number {
-  return (needs.find((one) => one.name === name) as Scalar | undefined)?.scalar.value ?? 0;
-}
-
 function inWords(needs: Needs): string {
   const apart = needs.find(({ type }) => type === "RANGES")?.name;
   const agent = apart
     ? `, and an agent of its own because of '${apart === "ports" ? "hostPorts" : apart}'`
     : "";
-  return `${amountOf(needs, "cpus")} CPUs and ${amountOf(needs, "mem")} MiB${agent}`;
+  return `${needsText(needs)}${agent}`;
 }

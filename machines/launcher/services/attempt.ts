@@ -10,10 +10,9 @@ import { pinned } from "../pins/pins";
 import { dataGuardOf } from "../updates/data-guard";
 import { withNextTry } from "./backoff";
 import { withRetries } from "./check-retries";
-import { withOwnImageVolumes } from "./image-volumes";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
-import { fillDefinition, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
+import { fillDefinition, forAgent, volumeRefusal, withMounts, withOwnImageVolumes } from "./volume-mounts";
 import { notEnded, type Obstacle, volumesObstacle } from "./volumes";
 
 export type Outcome =

@@ -1,5 +1,5 @@
 import { hasStoredSecrets, type TaskInfo } from "../../runtime/model/definition";
-import type { Host } from "../../runtime/system/ports";
+import type { Finished, Host } from "../../runtime/system/ports";
 import { roleOf } from "../roles/definition";
 
 type Fetched = { readonly definition: string } | { readonly problem: string };
@@ -25,15 +25,17 @@ export async function withStoredSecrets(host: Host, name: string, definition: Ta
   return fetched;
 }
 
-async function fetchSecrets(
-  { files, paths, processes }: Host,
-  name: string,
-  definition: TaskInfo,
-): Promise<Fetched> {
+/** By its entry point, which a rehearsal replaces. */
+export function runFetchSecrets({ processes, paths }: Host, name: string, file: string): Promise<Finished> {
+  return processes.run(`${paths.root}/bin/fetch-secrets`, [name, file]);
+}
+
+async function fetchSecrets(host: Host, name: string, definition: TaskInfo): Promise<Fetched> {
+  const { files, paths } = host;
   const file = `${paths.run}/starts/${name}.references`;
   files.makeFolder(`${paths.run}/starts`, 0o700);
   files.write(file, JSON.stringify(definition));
-  const { code, stdout, stderr } = await processes.run(`${paths.root}/bin/fetch-secrets`, [name, file]);
+  const { code, stdout, stderr } = await runFetchSecrets(host, name, file);
   files.remove(file);
   return code === 0 ? { definition: stdout } : { problem: stderr.trim().replace(/\n/g, "; ") };
 }

@@ -24,6 +24,7 @@ export class Slot {
   /** Since when its volumes have not been free. */
   private blockedAt = 0;
   private pausedUntil = 0;
+  private lacksRoom = false;
 
   constructor(
     private readonly launcher: Launcher,
@@ -50,8 +51,7 @@ export class Slot {
 
   /** Whether only a lack of room, or another user of its volumes, keeps it from starting. */
   public get isBlocked(): boolean {
-    const { output } = this.recorder.record;
-    return this.mayStart && (this.obstacle !== undefined || output[output.length - 1] === NO_ROOM);
+    return this.mayStart && (this.obstacle !== undefined || this.lacksRoom);
   }
 
   /**
@@ -64,7 +64,7 @@ export class Slot {
     const { clock, periods } = this.launcher.host;
     const now = clock.elapsed();
     if (decision === "go" || decision === "completed" || decision.startsWith("standby"))
-      this.obstacle = this.yieldedAt = undefined;
+      [this.obstacle, this.yieldedAt, this.lacksRoom] = [undefined, undefined, false];
     const yields =
       decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.ROOM_SEC;
     this.mayStart = decision === "start" && !yields;
@@ -79,9 +79,11 @@ export class Slot {
     const isAtHome = launcher.view.agents.some(
       ({ isActive, resources }) => isActive && definition.resources.every(({ name }) => name in resources),
     );
-    if (fits(launcher, definition) || (definition.hasVolumes && !isAtHome)) return true;
+    const hadRoom = !this.lacksRoom;
+    this.lacksRoom = !fits(launcher, definition) && (!definition.hasVolumes || isAtHome);
+    if (!this.lacksRoom) return true;
     this.obstacle = undefined;
-    if (recorder.record.output[recorder.record.output.length - 1] !== NO_ROOM) {
+    if (hadRoom) {
       recorder.say(NO_ROOM);
       launcher.hinder(definition, "no agent has room for it");
     }

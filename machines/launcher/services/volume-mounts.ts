@@ -1,5 +1,6 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
 import type { VolumeMount } from "../../../lib/contracts/container-spec";
+import { imageVolumesFolder } from "../../../lib/contracts/definition-format";
 import {
   CHANGED_DATA,
   type DataGuard,
@@ -9,6 +10,7 @@ import {
   problemOf,
 } from "../../../lib/contracts/fill-request";
 import {
+  IMAGE_VOLUMES_PATH,
   imageOf,
   type Mount,
   needsWrapper,
@@ -129,4 +131,15 @@ export function withMounts(definition: TaskInfo): TaskInfo {
     container_spec: { ...spec, volumes },
     container: { ...container, volumes: undefined },
   };
+}
+
+/** Docker gives each container its own volumes for the image's `VOLUME`. So each replica after the first gets a folder `FOLDER@NUMBER`. */
+export function withOwnImageVolumes(definition: TaskInfo, { number }: Pick<TaskId, "number">): TaskInfo {
+  const { container } = definition;
+  const volumes = container.volumes?.map((mount) =>
+    number > 1 && mount.container_path === IMAGE_VOLUMES_PATH
+      ? { ...mount, sub_path: imageVolumesFolder(mount.sub_path ?? "", number) }
+      : mount,
+  );
+  return { ...definition, container: { ...container, volumes } };
 }

@@ -4,6 +4,7 @@ import * as fs from "fs";
 import { dirname } from "path";
 import { pipeline, type Readable, Writable } from "stream";
 import { createGunzip } from "zlib";
+import { attempt } from "../../runtime/model/errors";
 import { sendToMesos } from "../../runtime/system/mesos-http";
 import { nodeDisk } from "../../runtime/system/node-disk";
 import type { Host } from "../../runtime/system/ports";
@@ -56,12 +57,8 @@ export function nodeLargeFiles(input: () => Readable = () => process.stdin): Lar
     },
     touch: (path, time) => fs.utimesSync(path, time, time),
     stat(path) {
-      try {
-        const { size, mtimeMs } = fs.statSync(path);
-        return { bytes: size, changedAt: mtimeMs / 1000 };
-      } catch {
-        return undefined;
-      }
+      const stats = attempt(() => fs.statSync(path));
+      return stats && { bytes: stats.size, changedAt: stats.mtimeMs / 1000 };
     },
   };
 }

@@ -1,5 +1,6 @@
 import type { Paths } from "../../runtime/model/paths";
 import { parsePeriods } from "../../runtime/model/periods";
+import { parseSettings } from "../../runtime/model/settings";
 import { durableFiles } from "../../runtime/system/durable-files";
 import { nodeClock } from "../../runtime/system/node-clock";
 import { nodeDisk } from "../../runtime/system/node-disk";
@@ -31,8 +32,8 @@ export async function nodeHost(
 
 /** Our own nodes know their address. On other hosts this sends no packet; their name may resolve to loopback. */
 async function ownAddress(paths: Paths): Promise<string> {
-  const known = /^NODE_ADDRESS="(.+)"$/m.exec(nodeDisk.read(paths.facts) ?? "")?.[1];
-  if (known !== undefined) return known;
+  const known = parseSettings(nodeDisk.read(paths.facts)).NODE_ADDRESS;
+  if (known) return known;
   const route = await nodeProcesses.run("ip", ["-4", "-oneline", "route", "get", "192.0.2.1"]);
   return / src ([0-9.]+)/.exec(route.stdout)?.[1] ?? "";
 }

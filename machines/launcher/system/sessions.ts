@@ -1,7 +1,8 @@
 /** Connects sessions to streams. */
-import { chmodSync, unlinkSync } from "fs";
+import { chmodSync } from "fs";
 import { createServer, type Server } from "net";
 import type { Readable } from "stream";
+import { nodeDisk } from "../../runtime/system/node-disk";
 import type { Session, SessionPeer } from "../../runtime/system/ports";
 
 /** Passes each line on, and settles when the input has ended and all requests are answered. */
@@ -26,10 +27,6 @@ export function hostSessions(path: string, open: (peer: SessionPeer) => Session)
     const end = (): void => void socket.end();
     void feedSession(socket, open({ write, decline: end })).then(end);
   });
-  try {
-    unlinkSync(path);
-  } catch {
-    // No earlier process has left one.
-  }
+  nodeDisk.remove(path);
   return server.listen(path, () => chmodSync(path, 0o600));
 }

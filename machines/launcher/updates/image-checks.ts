@@ -4,15 +4,16 @@
  * Mesos needs a check before it pulls the image, so the agent runs this one itself: see `watch-health`. Outside an update, the result
  * counts for nothing, because many images have a check that never passes with another command or port.
  */
-import { IMAGE_HEALTH_FILE, parseJson, type TaskInfo } from "../../runtime/model/definition";
+import { IMAGE_HEALTH_FILE, type TaskInfo } from "../../runtime/model/definition";
 import { nextLookSec } from "../../runtime/model/periods";
 import type { Task, View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
+import { readNote } from "../commands/reports/sandbox";
 import { oneLine } from "../jobs/runs";
 import { attemptsIn } from "../model/attempts";
 import { readDefinition, type Service } from "../model/declared";
-import type { Start } from "../pins/reported-digest";
+import type { Start } from "../pins/pins";
 import { currentUpdate, writesToVolume } from "./service";
 
 /** The longest pause between two questions to an agent, in seconds. */
@@ -25,11 +26,9 @@ interface Result {
 }
 
 /** The result is no good if the agent does not answer, or has not written one. */
-async function resultOf({ mesos }: Host, { agents }: View, { id, framework, agent }: Start): Promise<Result> {
-  const endpoint = agents.find((known) => known.id === agent)?.endpoint;
-  const file = `/frameworks/${framework}/executors/${id}/runs/latest/${IMAGE_HEALTH_FILE}`;
-  const answer = endpoint && (await mesos.read(endpoint, `/files/read?path=${file}&offset=0&length=2000`));
-  const [word, ...lines] = parseJson<{ data?: string }>(answer)?.data?.trim().split("\n") ?? [];
+async function resultOf(host: Host, view: View, start: Start): Promise<Result> {
+  const text = await readNote(host, view, { ...start, task: start.id }, IMAGE_HEALTH_FILE);
+  const [word, ...lines] = text?.split("\n") ?? [];
   const output = lines.map((line) => line.replace(/^health check: /, "")).join(" ");
   return { isGood: word === "none" || word === "passed", output: oneLine(output) };
 }

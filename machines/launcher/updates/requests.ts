@@ -6,8 +6,7 @@ import type {
 } from "../../../lib/contracts/requests/deploys";
 import type { Host } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";
-import { changing, requireName } from "../commands/command";
-import { leadsNow } from "../commands/reports/is-leading";
+import { changing, leadsNow, requireName } from "../commands/command";
 import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
 import { nextGeneration } from "../commands/services/next-generation";
 import { awaitedRoutesFile, pausedFile } from "../commands/services/service-files";

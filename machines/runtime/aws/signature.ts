@@ -1,4 +1,5 @@
-import { createHash, createHmac } from "crypto";
+import { createHmac } from "crypto";
+import { sha256 } from "../model/sha256";
 
 /** The credentials of a role, as the metadata service gives them. */
 export interface Credentials {
@@ -18,7 +19,6 @@ export interface AwsRequest {
 
 const ALGORITHM = "AWS4-HMAC-SHA256";
 
-const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const hmac = (key: string | Buffer, text: string): Buffer => createHmac("sha256", key).update(text).digest();
 
 /**

@@ -1,22 +1,9 @@
 /** Computes the tables of names. Launchers do, and so do agents while they have no feed. */
 import { labelIn } from "../model/definition";
 import { parseTaskId } from "../model/ids";
-import { endpointOf, type FrameworkJson, hostOf, type MasterState, type TaskJson } from "../model/mesos-json";
-import type { Application, DiscoveryPort, NamedProcess, NamedTask } from "./network-tables";
+import { type DiscoveryPort, endpointOf, hostOf, type MasterState, type TaskJson } from "../model/mesos-json";
+import type { Application, NamedProcess, NamedTask } from "./network-tables";
 import type { Rows } from "./table";
-
-interface Discoverable extends TaskJson {
-  readonly discovery?: {
-    readonly name?: string;
-    readonly ports?: { readonly ports?: readonly DiscoveryPort[] };
-  };
-}
-
-interface Located extends FrameworkJson {
-  /** Missing if it uses the HTTP API. */
-  readonly pid?: string;
-  readonly hostname?: string;
-}
 
 export function taskRows({ frameworks = [] }: MasterState): Rows<NamedTask> {
   const rows = new Map<string, NamedTask>();
@@ -28,7 +15,7 @@ export function taskRows({ frameworks = [] }: MasterState): Rows<NamedTask> {
   return rows;
 }
 
-function taskRow(task: Discoverable, framework: string): NamedTask {
+function taskRow(task: TaskJson, framework: string): NamedTask {
   const { name = "", ports } = task.discovery ?? {};
   const id = parseTaskId(task.id);
   return {
@@ -59,8 +46,7 @@ export function processRows(state: MasterState, lacksAgents: boolean): Rows<Name
   const rows = new Map<string, NamedProcess>();
   rows.set("leader", { kind: "leader", lacksAgents, ...placeOf(state.leader) });
   for (const { id, pid } of state.slaves ?? []) rows.set(id, { kind: "agent", ...placeOf(pid) });
-  const frameworks: readonly Located[] = state.frameworks ?? [];
-  for (const { id, name, pid, hostname } of frameworks) {
+  for (const { id, name, pid, hostname } of state.frameworks ?? []) {
     if (pid) rows.set(id, { kind: "framework", name, ...placeOf(pid) });
     else if (hostname) rows.set(id, { kind: "framework", name, host: hostname });
   }

@@ -1,12 +1,7 @@
 /** The tables of the topic `network`. They hold facts, as the names and rules that agents derive would be several times as long. */
 import type { Policy } from "../../../lib/contracts/policy-format";
+import type { DiscoveryPort } from "../model/mesos-json";
 import type { Table } from "./table";
-
-export interface DiscoveryPort {
-  readonly number: number;
-  readonly protocol?: string;
-  readonly name?: string;
-}
 
 export interface NamedTask {
   readonly id: string;

@@ -1,15 +1,12 @@
-import { LABELS, type Label, type TaskInfo } from "../../../lib/contracts/definition-format";
+import { type Label, LABELS, type TaskInfo } from "../../../lib/contracts/definition-format";
+import { attempt } from "./errors";
 
 export * from "../../../lib/contracts/lifecycle-format";
 export * from "../../../lib/contracts/definition-format";
 
 /** Undefined for a text that is missing or damaged. */
 export function parseJson<T>(text: string | undefined): T | undefined {
-  try {
-    return text === undefined ? undefined : ((JSON.parse(text) as T | null) ?? undefined);
-  } catch {
-    return undefined;
-  }
+  return text === undefined ? undefined : (attempt(() => JSON.parse(text) as T | null) ?? undefined);
 }
 
 export function labelIn(

@@ -43,6 +43,9 @@ export interface FrameworkJson {
   readonly id: string;
   readonly name: string;
   readonly connected: boolean;
+  /** Missing if it uses the HTTP API. */
+  readonly pid?: string;
+  readonly hostname?: string;
   readonly principal?: string;
   readonly failover_timeout?: number;
   readonly labels?: readonly Partial<Label>[];
@@ -62,7 +65,17 @@ export interface TaskJson {
   readonly statuses?: readonly StatusJson[];
   readonly labels?: readonly Partial<Label>[];
   readonly health_check?: object;
+  readonly discovery?: {
+    readonly name?: string;
+    readonly ports?: { readonly ports?: readonly DiscoveryPort[] };
+  };
   readonly container?: Partial<ContainerInfo>;
+}
+
+export interface DiscoveryPort {
+  readonly number: number;
+  readonly protocol?: string;
+  readonly name?: string;
 }
 
 export interface StatusJson {
@@ -147,4 +160,25 @@ export function endpointOf(pid: string): string {
 
 export function hostOf(endpoint: string): string {
   return endpoint.replace(/:\d+$/, "");
+}
+
+/** An item of an agent's `/monitor/statistics`. */
+export interface ExecutorUsage {
+  readonly framework_id: string;
+  readonly executor_id: string;
+  readonly statistics?: Statistics;
+}
+
+export type Statistics = Readonly<Record<string, number | undefined>>;
+
+/** By the ids of the framework and the executor, with a space between. */
+export function statisticsByExecutor(
+  usages: readonly ExecutorUsage[] = [],
+): Map<string, Statistics | undefined> {
+  return new Map(usages.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));
+}
+
+/** Without the cache, which Linux can drop. */
+export function memoryBytesOf(used: Statistics): number | undefined {
+  return used.mem_rss_bytes ?? used.mem_anon_bytes ?? used.mem_total_bytes;
 }

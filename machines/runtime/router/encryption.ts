@@ -1,9 +1,10 @@
 /** Ids and encrypted texts that all machines with the router's secret can compute and read. */
-import { createCipheriv, createDecipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
+import { createCipheriv, createDecipheriv, createHmac, pbkdf2Sync } from "crypto";
+import { sha256 } from "../model/sha256";
 
 /** As `router_id`: the same on all machines, and it reveals nothing. */
 export function idOf(secret: string, text: string): string {
-  return createHash("sha256").update(`${secret}${text}\n`).digest("hex").slice(0, 16);
+  return sha256(`${secret}${text}\n`).slice(0, 16);
 }
 
 /** As `openssl enc -aes-256-cbc` would. The salt comes from the text, so equal texts look the same, which their ids show anyway. */

@@ -4,12 +4,7 @@
  */
 import { createECDH, createHash } from "crypto";
 import { idOf } from "./encryption";
-
-/** The router's settings on which the keys depend. Another authority gets other keys, so no certificate of a test server stays in use. */
-export interface KeySettings {
-  readonly acmeServer?: string;
-  readonly keyVersion?: string;
-}
+import type { RouterSettings } from "./routes";
 
 export interface Keys {
   /** The private key of all ordered certificates, in PEM. */
@@ -30,7 +25,7 @@ const AFTER_PRIVATE = "a00a06082a8648ce3d030107a144034200";
 const BEFORE_PUBLIC = "3059301306072a8648ce3d020106082a8648ce3d030107034200";
 
 /** @param secret the router's secret, without the line break of its file */
-export function deriveKeys(secret: string, { acmeServer, keyVersion }: KeySettings): Keys {
+export function deriveKeys(secret: string, { acmeServer, keyVersion }: RouterSettings): Keys {
   const version = JSON.stringify([acmeServer, keyVersion]);
   const routes = keyPair(`routes:${version}:${secret}\n`);
   const account = keyPair(`account:${version}:${secret}\n`);

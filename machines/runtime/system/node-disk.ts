@@ -1,46 +1,28 @@
 import { spawn } from "child_process";
 import * as fs from "fs";
+import { unless, unlessMissing } from "../model/errors";
+import { closing } from "./descriptors";
 import type { Disk } from "./ports";
 
-/** The result of an action, or a fallback if its file does not exist. */
-function unlessMissing<T>(action: () => T, fallback: T): T {
-  try {
-    return action();
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT" || code === "ENOTDIR") return fallback;
-    throw error;
-  }
-}
-
 export const nodeDisk: Disk = {
-  read: (path) => unlessMissing<string | undefined>(() => fs.readFileSync(path, "utf8"), undefined),
+  read: (path) => unlessMissing(() => fs.readFileSync(path, "utf8")),
   write(path, text, mode = 0o600) {
     fs.writeFileSync(path, text, { mode });
     fs.chmodSync(path, mode);
   },
   rename: (from, to) => fs.renameSync(from, to),
-  sync(path) {
-    const descriptor = fs.openSync(path, "r");
-    try {
-      fs.fsyncSync(descriptor);
-    } catch (error) {
-      // Some file systems cannot flush a folder.
-      if ((error as NodeJS.ErrnoException).code !== "EINVAL") throw error;
-    } finally {
-      fs.closeSync(descriptor);
-    }
-  },
+  // Some file systems cannot flush a folder.
+  sync: (path) => closing(fs.openSync(path, "r"), (file) => unless(["EINVAL"], () => fs.fsyncSync(file))),
   append: (path, text) => fs.appendFileSync(path, text, { mode: 0o600 }),
   exists: (path) => fs.existsSync(path),
-  list: (folder) => unlessMissing(() => fs.readdirSync(folder).sort(), []),
+  list: (folder) => unlessMissing(() => fs.readdirSync(folder).sort()) ?? [],
   makeFolder: (path, mode) => void fs.mkdirSync(path, { recursive: true, mode }),
   remove(path) {
     unlessMissing(() => {
       if (!fs.lstatSync(path).isDirectory()) return fs.unlinkSync(path);
       for (const name of fs.readdirSync(path)) nodeDisk.remove(`${path}/${name}`);
       fs.rmdirSync(path);
-    }, undefined);
+    });
   },
   // Node cannot lock a file. The lock belongs to the open file, which this process shares with `flock` and keeps after that has ended.
   lock(path, waitSec) {

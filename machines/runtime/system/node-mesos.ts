@@ -1,10 +1,10 @@
+import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { parseJson } from "../model/definition";
 import { type GetTasks, hostOf, type MasterState, type SchedulerEvent } from "../model/mesos-json";
 import { askMesos, type HttpAnswer, type HttpRequest, sendToMesos } from "./mesos-http";
 import { oneAtATime } from "./one-at-a-time";
 import type { Host, Mesos, Subscription, SubscriptionListener } from "./ports";
 
-const MASTER_PORT = 5050;
 const SCHEDULER_PATH = "/api/v1/scheduler";
 const GET_TASKS = { path: "/api/v1", as: "operator", body: { type: "GET_TASKS" } } as const;
 
@@ -80,7 +80,10 @@ function mastersOf({ files, paths, address }: Machine, leader: string | undefine
 
 function endpointsOf(hosts: readonly string[], leader: string | undefined): string[] {
   return [
-    ...new Set([...(leader === undefined ? [] : [leader]), ...hosts.map((one) => `${one}:${MASTER_PORT}`)]),
+    ...new Set([
+      ...(leader === undefined ? [] : [leader]),
+      ...hosts.map((one) => `${one}:${MESOS_MASTER_PORT}`),
+    ]),
   ];
 }
 

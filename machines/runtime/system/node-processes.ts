@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from "child_process";
+import { spawn } from "child_process";
 import { readdirSync, readFileSync } from "fs";
 import { constants } from "os";
 import { createInterface } from "readline";
+import { attempt } from "../model/errors";
 import type { Processes, RunOptions } from "./ports";
 
 function spawned(
@@ -18,23 +19,12 @@ function spawned(
   );
   // A program may end before it has read its input.
   child.stdin.on("error", () => undefined).end(options.input);
-  return child satisfies ChildProcess;
+  return child;
 }
 
+/** A process may end at any time. */
 function argumentsOf(pid: string): string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-  } catch {
-    return [];
-  }
-}
-
-function kill(pid: number, signal?: "SIGKILL"): void {
-  try {
-    process.kill(pid, signal);
-  } catch {
-    // It has ended already.
-  }
+  return attempt(() => readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0")) ?? [];
 }
 
 export const nodeProcesses: Processes = {
@@ -56,6 +46,6 @@ export const nodeProcesses: Processes = {
     const fits = (word: string): boolean => prefixes.some((prefix) => word.startsWith(prefix));
     return readdirSync("/proc")
       .filter((pid) => /^\d+$/.test(pid) && argumentsOf(pid).some(fits))
-      .map((pid) => ({ kill: (signal) => kill(Number(pid), signal) }));
+      .map((pid) => ({ kill: (signal) => void attempt(() => process.kill(Number(pid), signal)) }));
   },
 };

@@ -1,4 +1,4 @@
-/** A route as `machines/agent/routes/routes.ts` describes it, with its task. */
+/** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
 export interface Route {
   readonly task: string;
   readonly host?: string | null;

@@ -4,11 +4,13 @@ import { isCutOff, SEALED, type StoredBackup, tagsOfNext } from "../../../../lib
 import { repositoryFolder } from "../../../../lib/contracts/backup-job";
 import { startIn } from "../../../../lib/contracts/container-spec";
 import { parseJson } from "../../../runtime/model/definition";
+import { nodeClock } from "../../../runtime/system/node-clock";
+import type { Finished } from "../../../runtime/system/ports";
 import { expired } from "../retention";
 import { sendHeartbeat } from "./heartbeat";
 import { type Job, requireCopies, ROOT, RUN, useRole } from "./job";
 import { noteFailedStream, refuseAnotherStream } from "./long-pause";
-import { type Ended, run, sleep } from "./programs";
+import { run } from "./programs";
 import { Locked, outputOf, Restic } from "./restic";
 import { copyOf, type VolumeCopy } from "./volume-copy";
 
@@ -109,11 +111,11 @@ export class BackupRun {
   }
 
   /** Waits for restic, and stops it if it is about to fill the disk of a repository on this agent. */
-  private async sparingRoom(storing: Promise<Ended>): Promise<Ended> {
+  private async sparingRoom(storing: Promise<Finished>): Promise<Finished> {
     const folder = repositoryFolder(process.env.RESTIC_REPOSITORY ?? "");
     if (folder === undefined) return storing;
     for (;;) {
-      const ended = await Promise.race([storing, sleep(SPARE.checkMs / 1000)]);
+      const ended = await Promise.race([storing, nodeClock.sleep(SPARE.checkMs / 1000)]);
       if (ended) return ended;
       const { stdout } = await run("df", ["--output=avail", "--block-size=1M", folder]);
       if (Number(stdout.split("\n")[1]) < SPARE.mib) break;
@@ -158,7 +160,7 @@ export class BackupRun {
       }
       // Without a copy, this run need not hold up the others of its agent.
       if (this.copy === undefined) await this.flock("--unlock");
-      await sleep(Math.min(round, 5) * (1 + 2 * Math.random()));
+      await nodeClock.sleep(Math.min(round, 5) * (1 + 2 * Math.random()));
       await this.flock();
       await this.restic.removeStaleLocks();
     }
@@ -174,7 +176,7 @@ export class BackupRun {
   }
 }
 
-function summaryOf({ stdout }: Ended): Summary {
+function summaryOf({ stdout }: Finished): Summary {
   const lines = stdout.split("\n").map((line) => parseJson<Summary>(line));
   return lines.find((line) => line?.snapshot_id) ?? {};
 }

@@ -1,17 +1,11 @@
 /** Runs the programs of a backup. They read files and pipes directly, so no data passes through this process. */
 import { type ChildProcess, spawn } from "child_process";
 import { constants } from "os";
-
-/** How a program has ended. After a signal, the code is 128 and its number. */
-export interface Ended {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+import type { Finished } from "../../../runtime/system/ports";
 
 export interface Started {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<Finished>;
 }
 
 /** @param input a text, or an open file */
@@ -21,7 +15,7 @@ export function start(program: string, args: readonly string[], input: string | 
   const output = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const)
     child[name]?.setEncoding("utf8").on("data", (text: string) => (output[name] += text));
-  const ended = new Promise<Ended>((done) => {
+  const ended = new Promise<Finished>((done) => {
     child.on("error", ({ message }) => done({ code: 127, stdout: "", stderr: message }));
     child.on("close", (code, signal) =>
       done({ code: code ?? 128 + constants.signals[signal ?? "SIGKILL"], ...output }),
@@ -30,10 +24,6 @@ export function start(program: string, args: readonly string[], input: string | 
   return { child, ended };
 }
 
-export function run(program: string, args: readonly string[], input?: string | number): Promise<Ended> {
+export function run(program: string, args: readonly string[], input?: string | number): Promise<Finished> {
   return start(program, args, input).ended;
-}
-
-export function sleep(seconds: number): Promise<void> {
-  return new Promise((done) => setTimeout(done, seconds * 1000));
 }

@@ -1,8 +1,10 @@
 /** Runs restic with the job's variables, which name the repository and its password. */
 import { hostname } from "os";
 import { parseJson } from "../../../runtime/model/definition";
+import { nodeClock } from "../../../runtime/system/node-clock";
+import type { Finished } from "../../../runtime/system/ports";
 import { type Job, RUN } from "./job";
-import { type Ended, run, sleep, start, type Started } from "./programs";
+import { run, start, type Started } from "./programs";
 
 /** How long the repository may take to answer at all, in seconds. restic 0.17 and newer would try for 15 minutes. */
 const ANSWER_SEC = 120;
@@ -27,7 +29,7 @@ export class Restic {
   private isEnded = false;
 
   /** @param input an open file */
-  public async run(args: readonly string[], input?: number): Promise<Ended> {
+  public async run(args: readonly string[], input?: number): Promise<Finished> {
     if (this.isEnded) throw new Error("the run was ended");
     const { child, ended } = (this.running = start("restic", args, input));
     const result = await ended;
@@ -68,7 +70,7 @@ export class Restic {
     if (first.code === 0) return;
     if (first.stderr.includes("wrong password"))
       throw new Lasting(`the repository exists, but has another 'password': ${first.stderr.trim()}`);
-    await sleep(delaySec);
+    await nodeClock.sleep(delaySec);
     // The deploy may check several jobs of this agent at once. restic refuses to create a repository that exists.
     const created = await this.ask(["init"], ["flock", `${RUN}/creation`]);
     if (created.code === 0)
@@ -83,7 +85,7 @@ export class Restic {
   }
 
   /** Runs a restic that has little to do. @throws Lasting if the repository does not answer */
-  public async ask(args: readonly string[], before: readonly string[] = []): Promise<Ended> {
+  public async ask(args: readonly string[], before: readonly string[] = []): Promise<Finished> {
     const limit = ["timeout", "--kill-after=5", `${ANSWER_SEC}`];
     const [program = "", ...rest] = [...before, ...limit, "restic", ...args];
     const ended = await run(program, rest);
@@ -115,7 +117,7 @@ export class Restic {
 }
 
 /** @throws Locked, or another Error with restic's messages */
-export function outputOf({ code, stdout, stderr }: Ended): string {
+export function outputOf({ code, stdout, stderr }: Finished): string {
   if (code === 0) return stdout;
   if (stderr.includes("already locked")) throw new Locked(stderr.trim());
   if (code === 137) throw new Error("restic was killed; if it lacks memory, raise 'memoryLimitMiB'");

@@ -9,8 +9,8 @@ import { type AgentSite, containerSite, type VolumeSite, volumeSite } from "./ag
 import { DatabaseGuard } from "./database-guard";
 import { readSource } from "./read-source";
 import { Replacement } from "./replacement";
-import type { Site } from "./site";
 import { type Guard, Staging } from "./staging";
+import type { Site } from "./tree";
 import { paced, Wire } from "./wire";
 
 /** Bytes that a copy leaves free for the tasks, and bytes after which it looks again. */

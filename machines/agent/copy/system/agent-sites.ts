@@ -2,13 +2,13 @@ import { spawnSync } from "child_process";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import { liesIn, lineage } from "../../../../lib/contracts/upload-format";
+import { unless } from "../../../runtime/model/errors";
 import { UPLOADED_GROUP } from "../../uploads/modes";
 import { lacksData } from "../../uploads/system/upload-store";
 import type { InContainer, InVolume } from "../messages";
 import { type Mount, mountsIn, originOf } from "../mounts";
 import { bytesOf, entryPath, joined, moved, nameOf, quoted, resolved } from "../paths";
-import type { Site } from "./site";
-import { AgentTree, unless } from "./tree";
+import { AgentTree, type Site } from "./tree";
 
 /** A container or a volume. */
 export interface AgentSite extends Site {

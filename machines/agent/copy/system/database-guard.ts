@@ -1,10 +1,10 @@
 import * as fs from "fs";
 import { findDatabases, mainFileOf, marksDatabase, natureOf } from "../../../../lib/contracts/databases";
 import { parentOf } from "../../../../lib/contracts/upload-format";
+import { closing } from "../../../runtime/system/descriptors";
 import { nameOf } from "../paths";
 import type { AgentSite } from "./agent-sites";
 import { MixGuard } from "./database-parts";
-import { closing } from "./tree";
 
 /** Notices when a copy touches a database. */
 export class DatabaseGuard {

@@ -1,9 +1,9 @@
 /** The files of a database are valid only together. These checks hold at both ends of a copy. */
 import { mainFileOf, marksDatabase } from "../../../../lib/contracts/databases";
 import { parentOf } from "../../../../lib/contracts/upload-format";
+import { unless } from "../../../runtime/model/errors";
 import { nameOf } from "../paths";
-import type { Site } from "./site";
-import { unless } from "./tree";
+import type { Site } from "./tree";
 
 /** The endings of the logs in which SQLite and DuckDB keep changes that are committed, but not yet in the main file. */
 const WRITE_AHEAD = ["-wal", ".wal"];

@@ -8,9 +8,8 @@ import { bytesOf, moved, quoted, resolved } from "../paths";
 import { DAMAGED, readTar, writeTar } from "../tar";
 import { MixGuard } from "./database-parts";
 import { readSource } from "./read-source";
-import type { Site } from "./site";
 import { Staging } from "./staging";
-import { LocalTree } from "./tree";
+import { LocalTree, type Site } from "./tree";
 import { paced, Wire, written } from "./wire";
 
 /** A command that runs on an agent. */

@@ -1,10 +1,10 @@
 import * as fs from "fs";
+import { unlessMissing } from "../../../runtime/model/errors";
 import type { Entry, Flags, Pieces, Source, Warn } from "../messages";
 import { joined, meansFolder, quoted, sourceName } from "../paths";
 import { requireWhole } from "./database-parts";
-import type { Site } from "./site";
 import { STAGE } from "./staging";
-import { failure, typeOf, unlessMissing } from "./tree";
+import { failure, type Site, typeOf } from "./tree";
 
 const CHUNK = 1 << 18;
 

@@ -4,9 +4,8 @@ import { parentOf } from "../../../../lib/contracts/upload-format";
 import type { Entry, Flags, Pieces, Source } from "../messages";
 import { entryPath, joined, moved, nameOf, placement } from "../paths";
 import type { VolumeSite } from "./agent-sites";
-import type { Site } from "./site";
 import { finish, type Guard, isAbandoned, OWN, Staging } from "./staging";
-import { AgentTree, failure } from "./tree";
+import { AgentTree, failure, type Site } from "./tree";
 
 /** The container of a task that was just stopped may take a moment to end. */
 const [LOOKS, PAUSE_MS] = [10, 500];

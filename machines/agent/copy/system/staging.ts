@@ -1,18 +1,19 @@
-import { createHash } from "crypto";
 import * as fs from "fs";
 import { hostname } from "os";
 import { parentOf } from "../../../../lib/contracts/upload-format";
+import { unless } from "../../../runtime/model/errors";
+import { sha256 } from "../../../runtime/model/sha256";
+import { closing } from "../../../runtime/system/descriptors";
 import type { Access } from "../../uploads/modes";
 import { setOwner } from "../../uploads/system/volume-tree";
 import type { Entry, Flags, Pieces, Source } from "../messages";
 import { entryPath, joined, nameOf, namesIn, placement } from "../paths";
-import type { Site } from "./site";
-import { closing, failure, raw, type Tree, typeOf, unless } from "./tree";
+import { failure, raw, type Site, type Tree, typeOf } from "./tree";
 
 /** The beginning of a stage's name. The computer and the process follow. */
 export const STAGE = ".cdktf-mesos-cp-";
 
-const OF_COMPUTER = `${STAGE}${createHash("sha256").update(hostname()).digest("hex").slice(0, 8)}-`;
+const OF_COMPUTER = `${STAGE}${sha256(hostname()).slice(0, 8)}-`;
 /** The name of this process's stages. */
 export const OWN = `${OF_COMPUTER}${process.pid}`;
 

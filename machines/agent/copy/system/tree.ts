@@ -1,7 +1,9 @@
 import * as fs from "fs";
 import { parentOf } from "../../../../lib/contracts/upload-format";
-import { O_PATH } from "../../uploads/system/volume-tree";
+import { unlessMissing } from "../../../runtime/model/errors";
+import { closing, O_PATH } from "../../../runtime/system/descriptors";
 import { type Found, joined, nameOf, namesIn } from "../paths";
+import type { Stats } from "fs";
 
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
 
@@ -118,28 +120,6 @@ export function raw(path: string): Buffer {
   return Buffer.from(path, "latin1");
 }
 
-export function closing<Result>(descriptor: number, use: (descriptor: number) => Result): Result {
-  try {
-    return use(descriptor);
-  } finally {
-    fs.closeSync(descriptor);
-  }
-}
-
-/** The result of a call, or undefined after an error with one of these codes. */
-export function unless<Result>(codes: readonly string[], call: () => Result): Result | undefined {
-  try {
-    return call();
-  } catch (error) {
-    if (codes.includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
-    throw error;
-  }
-}
-
-export function unlessMissing<Result>(call: () => Result): Result | undefined {
-  return unless(["ENOENT", "ENOTDIR"], call);
-}
-
 /** Words an error of the system, whose own message has a path that the user does not know. */
 export function failure(doing: string, error: unknown): Error {
   return new Error(`cannot ${doing}: ${(error as Error).message.replace(/^E[A-Z]+: ([^,]+),.*/s, "$1")}`);
@@ -147,4 +127,17 @@ export function failure(doing: string, error: unknown): Error {
 
 function openFolder(path: fs.PathLike): number {
   return fs.openSync(path, O_DIRECTORY | O_NOFOLLOW);
+}
+
+/** A place with files: this computer, a container or a volume. */
+export interface Site {
+  readonly tree: Tree;
+  /** The plain path in the tree for a typed one. */
+  resolve(typed: string, followsLast: boolean): string;
+  /** A plain path as the user knows it, in quotes. */
+  shown(path: string): string;
+  /** Why a path cannot be copied, if so. It completes "it is …". */
+  barred?(path: string): string | undefined;
+  /** The owner of a new entry in a folder; by default this process's user. */
+  ownerIn?(folder: Stats): Pick<Stats, "uid" | "gid">;
 }

@@ -1,10 +1,11 @@
 /** Notes the state of a task's data before a new image first starts on it, and compares that before a rollback. */
 import * as fs from "fs";
 import type { DataGuard, FilledMount } from "../../../../lib/contracts/fill-request";
+import { attempt } from "../../../runtime/model/errors";
 import { isDataFile, isDataFolder } from "../changed-data";
 import { md5 } from "./filling";
 import { run } from "./programs";
-import { attempt, type Place, Root } from "./root";
+import { type Place, Root } from "./root";
 
 /** The file `before-update-REPLICA-MOUNT` in the folder of a volume, beside its `data`. */
 interface Mark {

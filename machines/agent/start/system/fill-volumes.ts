@@ -8,11 +8,12 @@ import {
   type FillRequest,
   type MountProblem,
 } from "../../../../lib/contracts/fill-request";
+import { attempt } from "../../../runtime/model/errors";
 import { changeOf, forgetMark, markData } from "./data-marks";
 import { completeCopy, isUntouched, md5, moveUnlessThere } from "./filling";
 import { followImage } from "./followed-files";
 import { lock, run, say } from "./programs";
-import { attempt, Place, Root } from "./root";
+import { Place, Root } from "./root";
 
 /** Files in the folder of a volume, beside its `data`. The script `volume-data` writes the last two. */
 const [FILLED, IDENTITY, DATABASES] = ["filled", ".cdktf-mesos-identity", ".cdktf-mesos-databases"];

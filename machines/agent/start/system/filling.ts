@@ -1,8 +1,9 @@
 /** Copies the files of an image into a folder of a volume, which other tasks may have mounted, and may write to. */
 import type * as crypto from "crypto";
 import * as fs from "fs";
+import { attempt } from "../../../runtime/model/errors";
 import { run } from "./programs";
-import { attempt, Place } from "./root";
+import { Place } from "./root";
 
 /** The name by which the records in volumes know a text: that of `md5sum <<<TEXT`. */
 export function md5(text: string): string {

@@ -9,6 +9,7 @@
 import * as fs from "fs";
 import { posix } from "path";
 import { mainFileOf, marksDatabase } from "../../../../lib/contracts/databases";
+import { attempt } from "../../../runtime/model/errors";
 import { run, say } from "./programs";
 import {
   bytes,
@@ -24,7 +25,6 @@ import {
   rename,
   stateOf,
 } from "./raw-files";
-import { attempt } from "./root";
 
 const NEW = ".cdktf-mesos-new";
 const UNFINISHED = "unfinished";

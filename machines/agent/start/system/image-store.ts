@@ -2,10 +2,11 @@
 import * as fs from "fs";
 import { posix } from "path";
 import type { ContainerStart, VolumeMount } from "../../../../lib/contracts/container-spec";
+import { attempt } from "../../../runtime/model/errors";
 import { type ImageVolumePlan, planImageVolumes, type Site } from "../image-volumes";
 import { copyInto, md5 } from "./filling";
 import { lock, run, say } from "./programs";
-import { attempt, mountPoints, Root } from "./root";
+import { mountPoints, Root } from "./root";
 
 /** Fills the folders that are new. Call it before anything hides the image. @returns also the file that the task must keep locked */
 export function keepImageVolumes(

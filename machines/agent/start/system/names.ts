@@ -2,11 +2,13 @@
 import * as fs from "fs";
 import { hostname } from "os";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
+import { attempt } from "../../../runtime/model/errors";
 import { parseTaskId } from "../../../runtime/model/ids";
+import { parseSettings } from "../../../runtime/model/settings";
 import { NAMES_FOLDER } from "../../names/paths";
 import { renamed, replicaNames, withExtraHosts, withOwnAddress } from "../hosts";
 import { mount, outputOf, run } from "./programs";
-import { attempt, type Root } from "./root";
+import type { Root } from "./root";
 
 /** Call it in the sandbox, whose path has the id of the task. The container of `run` is no replica. */
 export function nameContainer(root: Root, { identity, extraHosts }: ContainerSpec): void {
@@ -37,7 +39,6 @@ function replaceFile(root: Root, name: string, text: string): void {
 function ownAddress(service: string): string | undefined {
   const fixed = attempt(() => fs.readFileSync(`${NAMES_FOLDER}/fixed`, "utf8")) ?? "";
   if (!fixed.split("\n").some((line) => line.startsWith(`${service} `))) return undefined;
-  const agent =
-    /^NODE_ADDRESS="(.*)"$/m.exec(fs.readFileSync("/etc/cdktf-mesos/facts.env", "utf8"))?.[1] ?? "";
+  const agent = parseSettings(fs.readFileSync("/etc/cdktf-mesos/facts.env", "utf8")).NODE_ADDRESS ?? "";
   return / src ([\d.]+)/.exec(attempt(() => outputOf("ip", "-4", "route", "get", agent)) ?? "")?.[1];
 }

@@ -5,7 +5,8 @@ import { resolve } from "path";
 import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
 import { DIGEST_FILE, IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
-import { type Image, imageOf } from "../image";
+import { attempt } from "../../../runtime/model/errors";
+import { type Image, imageOf, Misfit } from "../image";
 import {
   type LaunchInfo,
   valueOf,
@@ -24,7 +25,7 @@ import { keepImageVolumes } from "./image-store";
 import { mountSteps, protectRoot } from "./mounts";
 import { nameContainer } from "./names";
 import { leaveRunning, mount, outputOf, OWN, run, say } from "./programs";
-import { attempt, Root } from "./root";
+import { Root } from "./root";
 import { bindsOf, grantBinds, grantReading, mountVolumes } from "./volumes";
 
 /** A command, and the launch info that it gets in a variable. */
@@ -74,7 +75,7 @@ function prepareContainer(
   words: ReadonlyMap<string, string>,
 ): Launch {
   if (spec.healthCheck === "image" && image.check === undefined)
-    throw new Error("the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage");
+    throw new Misfit("the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage");
   const command = withArguments(withWords(given.info.command, words), spec, image);
   let info: LaunchInfo = spec.role === undefined ? given.info : withRole(given.info);
   if (image.digest) attempt(() => fs.writeFileSync(DIGEST_FILE, `${image.digest}\n`));

@@ -1,6 +1,7 @@
 /** Files by paths that need not be UTF-8. Each character of a path here stands for one byte. */
 import * as fs from "fs";
-import { attempt } from "./root";
+import { attempt } from "../../../runtime/model/errors";
+import { closing } from "../../../runtime/system/descriptors";
 
 const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = fs.constants;
 
@@ -36,25 +37,17 @@ function open(path: string, flags: number): number {
 
 export const create = (path: string): number => open(path, O_WRONLY | O_CREAT | O_EXCL);
 
-function using<Result>(descriptor: number, step: (descriptor: number) => Result): Result {
-  try {
-    return step(descriptor);
-  } finally {
-    fs.closeSync(descriptor);
-  }
-}
-
 /** Runs a step with a path to a folder that no other task can swap for a link. @returns false if it is no folder */
 export function inFolder(path: string, step: (folder: string) => void): boolean {
   const descriptor = attempt(() => open(path, O_DIRECTORY));
-  if (descriptor !== undefined) using(descriptor, () => step(`/proc/self/fd/${descriptor}`));
+  if (descriptor !== undefined) closing(descriptor, () => step(`/proc/self/fd/${descriptor}`));
   return descriptor !== undefined;
 }
 
 /** The content of a file; empty if it is no file. */
 export function contentOf(path: string): string {
   const read = (file: number) => (fs.fstatSync(file).isFile() ? fs.readFileSync(file, "latin1") : "");
-  return attempt(() => using(open(path, O_RDONLY), read)) ?? "";
+  return attempt(() => closing(open(path, O_RDONLY), read)) ?? "";
 }
 
 /** `folder`, `link TARGET`, `file BYTES SECONDS` or `other`; empty if nothing is there. */
@@ -83,7 +76,9 @@ export function isSame(one: string, other: string): boolean {
     return fs.fstatSync(first).mode % 2 === fs.fstatSync(second).mode % 2;
   };
   const result = attempt(() =>
-    using(open(one, O_RDONLY), (first) => using(open(other, O_RDONLY), (second) => compare(first, second))),
+    closing(open(one, O_RDONLY), (first) =>
+      closing(open(other, O_RDONLY), (second) => compare(first, second)),
+    ),
   );
   return result ?? false;
 }
@@ -93,8 +88,8 @@ export function copy(from: string, to: string): void {
   const stat = fs.lstatSync(bytes(from));
   if (stat.isSymbolicLink()) return fs.symlinkSync(fs.readlinkSync(bytes(from), "buffer"), bytes(to));
   if (stat.isDirectory()) fs.mkdirSync(bytes(to));
-  using(stat.isDirectory() ? open(to, O_DIRECTORY) : create(to), (file) => {
-    if (stat.isFile()) using(open(from, O_RDONLY), (original) => pour(original, file));
+  closing(stat.isDirectory() ? open(to, O_DIRECTORY) : create(to), (file) => {
+    if (stat.isFile()) closing(open(from, O_RDONLY), (original) => pour(original, file));
     attempt(() => fs.fchownSync(file, stat.uid, stat.gid));
     fs.fchmodSync(file, stat.mode & 0o7777);
     fs.futimesSync(file, stat.atime, new Date(secondsOf(stat.mtimeMs) * 1000));

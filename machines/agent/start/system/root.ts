@@ -1,11 +1,10 @@
 /** Finds and opens paths in an image or a volume, whose links must never lead out of it. */
 import * as fs from "fs";
+import { attempt } from "../../../runtime/model/errors";
+import { O_PATH } from "../../../runtime/system/descriptors";
 import type { Files } from "../program";
 
 export type Kind = "file" | "folder";
-
-/** Linux opens only the place, so a pipe does not block, and a device does nothing. Node has no constant for it. */
-const O_PATH = 0o10000000;
 
 const MOST_LINKS = 40;
 
@@ -140,15 +139,6 @@ function unlessThere(create: () => void): void {
 
 export function kindOf(stat: fs.Stats | undefined): Kind | undefined {
   return stat?.isFile() ? "file" : stat?.isDirectory() ? "folder" : undefined;
-}
-
-/** The result of a step; undefined if it fails. */
-export function attempt<Result>(step: () => Result): Result | undefined {
-  try {
-    return step();
-  } catch {
-    return undefined;
-  }
 }
 
 /** The paths of all mounts that this process sees. */

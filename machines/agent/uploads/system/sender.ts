@@ -1,21 +1,21 @@
 /** The end of an upload that runs where Terraform runs. */
 import { spawnSync } from "child_process";
-import { createHash } from "crypto";
 import * as fs from "fs";
 import { hostname } from "os";
 import { dirname, join } from "path";
 import { pipeline, Readable } from "stream";
 import { promisify } from "util";
 import { createGzip } from "zlib";
+import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
 import {
   lineage,
   sizeOf,
   type UploadEntry,
   type UploadManifest,
 } from "../../../../lib/contracts/upload-format";
+import { sha256 } from "../../../runtime/model/sha256";
 import { shownPath } from "../report";
 import type { Part, Request } from "../request";
-import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
 
 const CHUNK = 1 << 18;
 
@@ -34,7 +34,7 @@ export async function send(
     fs.readFileSync(join(dirname(program), "manifest.json"), "utf8"),
   ) as UploadManifest;
   const { source, ...upload } = manifest;
-  const computer = createHash("sha256").update(`${hostname()} ${source}`).digest("hex").slice(0, 12);
+  const computer = sha256(`${hostname()} ${source}`).slice(0, 12);
   const entries = ["preview", "survey", "send"].includes(verb) ? withOrigins(manifest, computer) : [];
   const parts = verb === "send" ? (JSON.parse(fs.readFileSync(0, "utf8")) as Part[]) : [];
   const listed = new Map(entries.map(({ path, content }) => [path, content]));

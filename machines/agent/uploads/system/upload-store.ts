@@ -1,9 +1,11 @@
 import { execFileSync } from "child_process";
-import { createHash } from "crypto";
 import * as fs from "fs";
 import { dirname } from "path";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { UploadEntry, UploadManifest } from "../../../../lib/contracts/upload-format";
+import { parseJson } from "../../../runtime/model/definition";
+import { sha256 } from "../../../runtime/model/sha256";
+import { closing } from "../../../runtime/system/descriptors";
 import type { Merge, Step, Uploaded } from "../three-way";
 import type { VolumeTree } from "./volume-tree";
 
@@ -70,12 +72,7 @@ export class UploadStore {
 
   /** Keeps backups, fills and other uploads waiting while the data and the record change. */
   public withVolume<Result>(change: () => Result): Result {
-    const descriptor = lock(this.upload.folder);
-    try {
-      return change();
-    } finally {
-      fs.closeSync(descriptor);
-    }
+    return closing(lock(this.upload.folder), () => change());
   }
 
   public uploaded(): Uploaded {
@@ -175,7 +172,7 @@ export class UploadStore {
 }
 
 function nameFor(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 32);
+  return sha256(text).slice(0, 32);
 }
 
 function filesIn(folder: string): string[] {
@@ -196,20 +193,11 @@ function lock(folder: string): number {
 
 /** A damaged file counts as missing. Without a record, all data is the task's, so that loses nothing. */
 function readJson<Value>(file: string): Value | undefined {
-  const text = textOrEmpty(file);
-  try {
-    return JSON.parse(text) as Value;
-  } catch {
-    return undefined;
-  }
+  return parseJson<Value>(textOrEmpty(file));
 }
 
 function writeJson(file: string, value: object): void {
-  const flush = (path: string) => {
-    const descriptor = fs.openSync(path, "r");
-    fs.fsyncSync(descriptor);
-    fs.closeSync(descriptor);
-  };
+  const flush = (path: string) => closing(fs.openSync(path, "r"), fs.fsyncSync);
   fs.writeFileSync(`${file}.new`, JSON.stringify(value), { mode: 0o600 });
   flush(`${file}.new`);
   fs.renameSync(`${file}.new`, file);

@@ -2,14 +2,13 @@ import * as fs from "fs";
 import { basename, dirname } from "path";
 import { digestOf } from "../../../../lib/contracts/file-digest";
 import { type Content, parentOf, type UploadEntry } from "../../../../lib/contracts/upload-format";
+import { unless } from "../../../runtime/model/errors";
+import { closing, O_PATH } from "../../../runtime/system/descriptors";
 import { type Access, accessOfNew, accessOfReplaced } from "../modes";
 import { plain, type Remote, type Step } from "../three-way";
 import { GroupOnly } from "./group-only";
 
 const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
-
-/** Opens a name without opening what it is, which may be a pipe or a device. Node lacks this constant; see open(2). */
-export const O_PATH = 0o10000000;
 
 /** Errors that mean that a path is not what it was taken for. */
 const MISMATCH = ["ENOENT", "ENOTDIR", "ELOOP", "EEXIST", "ENOTEMPTY", "EISDIR", "ENAMETOOLONG"];
@@ -91,16 +90,9 @@ function opened<Result>(
   flags: number,
   use: (fixed: string, descriptor: number) => Result,
 ): Result | undefined {
-  let descriptor: number | undefined;
-  try {
-    descriptor = fs.openSync(path, flags);
-    return use(`/proc/self/fd/${descriptor}`, descriptor);
-  } catch (error) {
-    if (MISMATCH.includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
-    throw error;
-  } finally {
-    if (descriptor !== undefined) fs.closeSync(descriptor);
-  }
+  return unless(MISMATCH, () =>
+    closing(fs.openSync(path, flags), (file) => use(`/proc/self/fd/${file}`, file)),
+  );
 }
 
 function makeFolder(target: string, entry: UploadEntry): void {
@@ -111,12 +103,8 @@ function makeFolder(target: string, entry: UploadEntry): void {
 
 /** Sets the owner where that is possible, without following a link. */
 export function setOwner(path: fs.PathLike, { uid, gid }: Access): void {
-  try {
-    fs.lchownSync(path, uid, gid);
-  } catch (error) {
-    // The user namespace of a rehearsal may have no other ids, and some file systems have no owners.
-    if (!["EINVAL", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-  }
+  // The user namespace of a rehearsal may have no other ids, and some file systems have no owners.
+  unless(["EINVAL", "EPERM"], () => fs.lchownSync(path, uid, gid));
 }
 
 /** Tasks see the old file or the new one, and never a part or a gap. */

@@ -7,6 +7,7 @@
  */
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
+import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
 import { readDefinition, readService, type Service } from "../../model/declared";
 import { holding } from "../command";
@@ -63,8 +64,7 @@ export function hasFailed(host: Host, image: string): boolean {
 
 /** Whether the update of a service to an image has not succeeded so far, as after Ctrl-C. */
 export function isUnproven(host: Host, image: string): boolean {
-  return host.files
-    .list(host.paths.tasks)
-    .flatMap((file) => /^(.+)\.previous$/.exec(file)?.[1] ?? [])
-    .some((name) => unprovenImage(host, readService(host, name), readPrevious(host, name)[0]) === image);
+  return namesWith(host.files.list(host.paths.tasks), ".previous").some(
+    (name) => unprovenImage(host, readService(host, name), readPrevious(host, name)[0]) === image,
+  );
 }

@@ -8,10 +8,11 @@
  */
 import { randomBytes } from "crypto";
 import { parseJson } from "../../../runtime/model/definition";
+import { sha256 } from "../../../runtime/model/sha256";
 import type { Host } from "../../../runtime/system/ports";
+import { isDigest } from "../../pins/pins";
 import type { LargeFiles } from "../../system/large-files";
 import { Failure } from "../command";
-import { sha256 } from "../upload";
 
 export const ASSET = "cdktf-mesos-images";
 
@@ -22,8 +23,6 @@ const FRESH_SEC = 2 * 3600;
 const MEDIA = "application/vnd.docker";
 
 export const imagesFolder = ({ paths }: Host): string => `${paths.root}/images`;
-
-export const isDigest = (text: string): boolean => /^sha256:[0-9a-f]{64}$/.test(text);
 
 /** Images are named `NAME:TAG` here. */
 export class ImageStore {

@@ -1,13 +1,14 @@
 import { FOLDER_REGISTRY } from "../../../../lib/contracts/image-build";
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { MESOS_MASTER_PORT } from "../../../../lib/contracts/ports";
 import type { ImageStoreRequests } from "../../../../lib/contracts/requests/image-store";
 import type { Handlers } from "../../api/handler";
 import { isDamaged } from "../../model/damage";
+import { isDigest } from "../../pins/pins";
 import type { LargeFiles } from "../../system/large-files";
-import { linkAsset, MASTER_PORT, unlinkAsset } from "../assets";
-import { type Command, type Context, Failure, holding } from "../command";
-import { leadsNow } from "../reports/is-leading";
-import { ASSET, imagesFolder, ImageStore, isDigest } from "./image-store";
+import { linkAsset, unlinkAsset } from "../assets";
+import { type Command, type Context, Failure, holding, leadsNow } from "../command";
+import { ASSET, imagesFolder, ImageStore } from "./image-store";
 import { addVersions, formatVersions, readVersions, repositoryOf } from "./versions";
 
 const REGISTRY = `${FOLDER_REGISTRY}/`;
@@ -99,7 +100,7 @@ const deployedFolder = ({ paths }: Context): string => `${paths.root}/etc/deploy
 async function keep(context: Context, store: ImageStore, image: string): Promise<void> {
   if (!(await store.copy(image)))
     throw new Failure(
-      `no other master gives the image ${image} at port ${MASTER_PORT}; deploy again when Mesos runs on all masters`,
+      `no other master gives the image ${image} at port ${MESOS_MASTER_PORT}; deploy again when Mesos runs on all masters`,
     );
   const name = repositoryOf(image);
   context.files.makeFolder(deployedFolder(context), 0o700);

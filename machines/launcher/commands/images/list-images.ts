@@ -3,6 +3,7 @@ import type { KnownImages } from "../../../../lib/contracts/requests/reports";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
+import { jobNames } from "../../jobs/job-files";
 import { readDefinition, readServices } from "../../model/declared";
 import { hasFailed } from "./failed-versions";
 import { imagesFolder } from "./image-store";
@@ -22,8 +23,7 @@ export const listImages: Handler<"images"> = {
       const first = wanted.find(({ number }) => number === 1);
       if (first !== undefined) list(false, name, first.generation, readDefinition(context, first.id));
     }
-    for (const file of context.files.list(context.paths.jobs).filter((one) => one.endsWith(".job"))) {
-      const name = file.slice(0, -".job".length);
+    for (const name of jobNames(context)) {
       const job = declaredJob(context, name);
       list(true, name, job?.generation, job?.definition);
     }

@@ -5,7 +5,7 @@ import { jobNames } from "../../jobs/job-files";
 import { readServices, type Service } from "../../model/declared";
 import { currentOf, pinOf } from "../../pins/current";
 import { readHistory } from "../../pins/history";
-import { reportedDigest } from "../../pins/reported-digest";
+import { reportedDigest } from "../../pins/pins";
 import type { Context } from "../command";
 
 export const listPins: Handler<"pins"> = {

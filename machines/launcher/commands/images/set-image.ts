@@ -1,6 +1,7 @@
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
-import { labelOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import { labelOf } from "../../../runtime/model/definition";
 import { type Handler, Refusal } from "../../api/handler";
+import { jobFile, readJobDefinition } from "../../jobs/job-files";
 import { readDefinition, readService } from "../../model/declared";
 import { currentOf } from "../../pins/current";
 import { noteImage } from "../../pins/history";
@@ -23,10 +24,9 @@ export const setImage: Handler<"set-image"> = {
 };
 
 async function setOfJob(context: Context, job: string, image: string): Promise<void> {
-  const file = `${context.paths.jobs}/${job}.json`;
-  const definition = withImage(job, parseJson<TaskInfo>(context.files.read(file)), image, false);
+  const definition = withImage(job, readJobDefinition(context, job), image, false);
   leaveDigest(context, job, image);
-  context.files.write(file, `${JSON.stringify(definition)}\n`);
+  context.files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   await context.launcher.reload(job);
 }
 

@@ -6,18 +6,18 @@
  */
 import { generationAt } from "../../../../lib/contracts/generation";
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
-import { imageOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import type { StoredVersion } from "../../../../lib/contracts/requests/image-store";
+import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
+import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
-import type { JobRecord } from "../../jobs/job-files";
+import { readJob, readJobDefinition } from "../../jobs/job-files";
+import { readDefinition } from "../../model/declared";
 import { holding } from "../command";
 import { hasFailed, isUnproven } from "./failed-versions";
 
 const KEPT = 3;
 
-export interface Version {
-  readonly generation: string;
-  readonly image: string;
-}
+export type Version = StoredVersion;
 
 /** An image without its tag. */
 export function repositoryOf(image: string): string {
@@ -86,20 +86,17 @@ export async function noteJobVersion(host: Host, job: string): Promise<void> {
   const declared = declaredJob(host, job);
   const image = imageOf(declared?.definition) ?? "";
   if (declared === undefined || !isFolderImage(image)) return;
-  const hasImage = (file: string): boolean =>
-    file.endsWith(".json") &&
-    (files.read(`${paths.tasks}/${file}`) ?? "").includes(`"name":"${repositoryOf(image)}:`);
-  if (!files.list(paths.tasks).some(hasImage))
+  const hasImage = (task: string): boolean =>
+    repositoryOf(imageOf(readDefinition(host, task)) ?? "") === repositoryOf(image);
+  if (!namesWith(files.list(paths.tasks), ".json").some(hasImage))
     await noteVersion(host, declared.definition, declared.generation);
 }
 
 /** The definition of a job, and the time at which it was declared. */
 export function declaredJob(
-  { files, paths }: Host,
+  host: Host,
   job: string,
 ): { definition: TaskInfo; generation: string } | undefined {
-  const seconds = parseJson<JobRecord>(files.read(`${paths.jobs}/${job}.job`))?.declaredAt;
-  const definition = parseJson<TaskInfo>(files.read(`${paths.jobs}/${job}.json`));
-  if (seconds === undefined || definition === undefined) return undefined;
-  return { definition, generation: String(generationAt(seconds)) };
+  const [seconds, definition] = [readJob(host, job, [])?.declaredAt ?? NaN, readJobDefinition(host, job)];
+  return definition && seconds >= 0 ? { definition, generation: String(generationAt(seconds)) } : undefined;
 }

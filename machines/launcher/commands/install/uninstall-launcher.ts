@@ -1,3 +1,4 @@
+import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { readServices } from "../../model/declared";
@@ -21,9 +22,8 @@ export const uninstallLauncher: Handler<"uninstall-launcher"> = {
   },
 };
 
-function jobNames({ files, paths }: Host): string[] {
-  return files.list(paths.jobs).flatMap((file) => /^(.+)\.json$/.exec(file)?.[1] ?? []);
-}
+/** Also those that are half removed. */
+const jobNames = ({ files, paths }: Host): string[] => namesWith(files.list(paths.jobs), ".json");
 
 function declaredNames(host: Host): string[] {
   return [...new Set([...readServices(host).keys(), ...jobNames(host)])].sort();

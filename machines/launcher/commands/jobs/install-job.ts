@@ -1,9 +1,11 @@
 import type { JobOptions, Upload } from "../../../../lib/contracts/requests/deploys";
 import type { JobSettings } from "../../../../lib/contracts/task-spec";
-import { parseJson, type TaskInfo, volumeResources } from "../../../runtime/model/definition";
+import { volumeResources } from "../../../runtime/model/definition";
 import { secondsOf } from "../../../runtime/model/ids";
+import { sha256 } from "../../../runtime/model/sha256";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
+import { askOthers } from "../../completions/shared-file";
 import { handOverFile } from "../../hand-over/files";
 import { takeOverJob } from "../../hand-over/jobs";
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
@@ -13,10 +15,11 @@ import {
   jobFile,
   type JobRecord,
   readJob,
+  readJobDefinition,
   statusFiles,
   writeFormerHashes,
 } from "../../jobs/job-files";
-import { askForJobs } from "../../jobs/shared-runs";
+import type { SharedJob } from "../../jobs/shared-runs";
 import { isDamaged } from "../../model/damage";
 import { derive, hashOf } from "../../model/derivation";
 import { followsVolume, isSameWork } from "../../model/moves";
@@ -28,7 +31,7 @@ import { giveUpService } from "../change-of-kind";
 import { type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
 import { isOwn, readClaims, takeOver } from "../owners";
-import { installFiles, requireGeneration, sha256, withSecrets, withUpload } from "../upload";
+import { installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { shortages } from "./job-room";
 import { serveMetrics } from "./metrics-asset";
 
@@ -66,7 +69,7 @@ async function install(
 
   await giveUpService(context, job, options.owner);
   installFiles(context, job, definition, upload);
-  const old = parseJson<TaskInfo>(files.read(jobFile(context, job, "json")));
+  const old = readJobDefinition(context, job);
   const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
   const hasMoved =
     followsVolume(old, definition) || (changesStack(context, job, options) && isSameWork(old, definition));
@@ -120,7 +123,8 @@ async function startOfSchedule(
 ): Promise<number> {
   const now = Math.floor(host.clock.now());
   if (now - deployedAt < SAME_CLOCK_SEC || host.files.exists(jobFile(host, name, "runs"))) return deployedAt;
-  return (await askForJobs(host)).find((one) => one.name === name && one.hash === hash)?.declaredAt ?? now;
+  const others = await askOthers<SharedJob>(host, "jobs");
+  return others.find((one) => one.name === name && one.hash === hash)?.declaredAt ?? now;
 }
 
 /**

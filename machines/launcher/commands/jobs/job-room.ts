@@ -1,7 +1,6 @@
 import { BACKUP_RESOURCE } from "../../../../lib/contracts/backup-job";
 import type { Shortage } from "../../../../lib/contracts/requests/waits";
-import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
-import { jobFile, jobNames } from "../../jobs/job-files";
+import { jobFile, jobNames, readJobDefinition } from "../../jobs/job-files";
 import { mayRun, occupiedAgents, shortageOf } from "../../jobs/shortage";
 import { readServices } from "../../model/declared";
 import { hasRoom } from "../../model/room";
@@ -21,7 +20,7 @@ export async function shortages(context: Context, { job, beside }: Choice): Prom
   const { files, launcher } = context;
   const jobs = (job === undefined ? jobNames(context) : [job]).map((name) => ({
     name,
-    needs: parseJson<TaskInfo>(files.read(jobFile(context, name, "json")))?.resources ?? [],
+    needs: readJobDefinition(context, name)?.resources ?? [],
   }));
   if (jobs.length === 0) return [];
   // This view has no tasks, so it is quick on a large cluster.

@@ -11,6 +11,7 @@ import {
   type TaskInfo,
   volumeResources,
 } from "../../../runtime/model/definition";
+import { amountOf } from "../../model/room";
 import { isOfVolume } from "../../model/volume-use";
 
 /** It reserves the least that Mesos offers, so that it fits into a full cluster, and leaves a crashing service its room. */
@@ -51,8 +52,7 @@ export function withoutImageVolumes(definition: TaskInfo): TaskInfo {
 export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan: OneOffPlan): TaskInfo {
   const { container, container_spec: spec, resources, limits } = service;
   const command = programOf(service.command, request, plan.entrypointWords);
-  const reserved = resources.find((one): one is Scalar => one.name === "mem")?.scalar.value;
-  const memory = request.memory ?? limits?.mem.value ?? reserved ?? RESERVED.mem;
+  const memory = request.memory ?? limits?.mem.value ?? amountOf(resources, "mem");
   const volumes = container.volumes?.map((mount) => ({
     ...mount,
     mode: plan.readOnly.some((name) => isOfVolume(mount.host_path, name)) ? ("RO" as const) : mount.mode,

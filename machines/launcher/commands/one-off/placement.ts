@@ -2,7 +2,7 @@
 import { type Scalar, sharedResource, type TaskInfo } from "../../../runtime/model/definition";
 import type { Agent } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
-import { hasRoom } from "../../model/room";
+import { freeOn, hasRoom, needsText } from "../../model/room";
 import { Failure } from "../command";
 import { LITTLE, scalar } from "./definition";
 
@@ -40,16 +40,13 @@ function claimOf(agent: Agent, volume: string, isAlone: boolean): Scalar {
 /** @throws Failure that says what the task needs and what is free, if it fits on none of these agents */
 export function requireRoom({ resources }: TaskInfo, agents: readonly Agent[]): void {
   if (agents.some((agent) => hasRoom(agent, resources))) return;
-  const size = (amount: (name: string) => number): string =>
-    `${Number(amount("cpus").toFixed(3))} CPUs and ${Math.floor(amount("mem"))} MiB`;
-  const needed = size((name) => resources.find((one): one is Scalar => one.name === name)?.scalar.value ?? 0);
   const free = agents
     .slice(0, 3)
     .map(
       (one) =>
-        `${one.hostname} has ${size((name) => Number(one.resources[name] ?? 0) - Number(one.used[name] ?? 0))} left`,
+        `${one.hostname} has ${freeOn(one, "cpus")} CPUs and ${Math.floor(freeOn(one, "mem"))} MiB left`,
     );
   throw new Failure(
-    `no agent has room for ${needed}: ${free.join(", ")}; use exec, which needs no room, or stop a service`,
+    `no agent has room for ${needsText(resources)}: ${free.join(", ")}; use exec, which needs no room, or stop a service`,
   );
 }

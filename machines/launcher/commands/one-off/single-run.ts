@@ -6,6 +6,7 @@ import { NO_LEADER } from "../../../runtime/model/view";
 import type { RunningProcess } from "../../../runtime/system/ports";
 import { type Status, SUBMITTED, SUBSCRIBED } from "../../daemon/execute-output";
 import { startExecute } from "../../daemon/mesos-execute";
+import { needsText } from "../../model/room";
 import { type Context, Failure } from "../command";
 import { SandboxFile, type Stream, STREAMS } from "../reports/sandbox";
 
@@ -120,12 +121,8 @@ export class SingleRun {
     if (this.subscribedAt === undefined) {
       if (this.seconds >= MASTER_SEC) throw new Failure(`${NO_LEADER}; see: npx cdktf-mesos status`);
     } else if (this.seconds - this.subscribedAt >= OFFER_SEC) {
-      const [cpus, memory] = ["cpus", "mem"].map((name) => {
-        const resource = this.definition.resources.find((one) => one.name === name);
-        return resource?.type === "SCALAR" ? resource.scalar.value : 0;
-      });
       throw new Failure(
-        `no agent has room for ${cpus} CPUs and ${memory} MiB; ask for less with --cpus and --memory`,
+        `no agent has room for ${needsText(this.definition.resources)}; ask for less with --cpus and --memory`,
       );
     }
   }

@@ -1,8 +1,8 @@
 import { generationAt } from "../../../../lib/contracts/generation";
-import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import type { TaskInfo } from "../../../runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../runtime/model/ids";
 import type { Host } from "../../../runtime/system/ports";
-import { jobFile } from "../../jobs/job-files";
+import { readJobDefinition } from "../../jobs/job-files";
 import { hasCompleted, readDefinition, readService, type Wanted } from "../../model/declared";
 import { Failure } from "../command";
 import { isJob, unstartedFile } from "../services/service-files";
@@ -44,7 +44,7 @@ function ofService(host: Host, name: string): Found {
 function ofJob(host: Host, name: string): Found {
   return {
     task: parseTaskId(`${name}-1-${generationAt(host.clock.now())}`),
-    installed: parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json"))),
+    installed: readJobDefinition(host, name),
     wanted: [],
     isOff: true,
     mayBeUnfilled: true,

@@ -2,16 +2,14 @@
 import { type TaskInfo, volumeResources } from "../../../runtime/model/definition";
 import type { View } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
-import { hasRoom } from "../../model/room";
+import { freeOn, hasRoom, needsText } from "../../model/room";
 
 export function freeLines({ agents }: View): string[] {
   return agents
     .filter(({ isActive }) => isActive)
-    .map(({ hostname, resources, used }) => {
-      const free = (name: string): number =>
-        Math.round((Number(resources[name] ?? 0) - Number(used[name] ?? 0)) * 1000) / 1000;
-      const ports = `${resources.ports ?? "none"} without ${used.ports ?? "none"}`;
-      return `${hostname}: cpus ${free("cpus")}, mem ${free("mem")}, ports ${ports}`;
+    .map((agent) => {
+      const ports = `${agent.resources.ports ?? "none"} without ${agent.used.ports ?? "none"}`;
+      return `${agent.hostname}: cpus ${freeOn(agent, "cpus")}, mem ${freeOn(agent, "mem")}, ports ${ports}`;
     });
 }
 
@@ -21,8 +19,6 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
   const old = needsFormat(needs) ? active.filter((agent) => !hasFormat(agent)) : [];
   const volumes = volumeResources(needs);
   const sizes = needs.filter(({ name }) => name === "cpus" || name === "mem");
-  const amount = (name: string): number | undefined =>
-    sizes.flatMap((need) => (need.name === name && need.type === "SCALAR" ? need.scalar.value : []))[0];
   const full = active.filter(
     (agent) =>
       volumes.length > 0 && volumes.every((name) => name in agent.resources) && !hasRoom(agent, sizes),
@@ -31,7 +27,7 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
     ...(old.length > 0 ? [oldAgentsText(old)] : []),
     ...full.map(
       ({ hostname }) =>
-        `${replica} needs ${amount("cpus")} CPUs and ${amount("mem")} MiB on ${hostname}, which has its volumes. To make room, ` +
+        `${replica} needs ${needsText(needs)} on ${hostname}, which has its volumes. To make room, ` +
         "add an agent, or stop a service there that keeps no data (npx cdktf-mesos stop SERVICE), and deploy again",
     ),
   ];

@@ -1,12 +1,12 @@
 /** The parts of installed definitions that commands need. */
 import type { BackupCommand } from "../../../../lib/contracts/requests/reports";
 import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
-import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { jobFile, jobNames } from "../../jobs/job-files";
 import { readAmendment } from "../../model/amendment";
 import { hasCompleted, inUse, readDefinition, readServices } from "../../model/declared";
 import { Failure, requireName } from "../command";
+import { jobWithSecrets } from "../jobs/planned";
 
 export const dependents: Handler<"dependents"> = {
   run: async (context, { service }) => [...(readAmendment(context, requireName(service))?.restarts ?? [])],
@@ -44,26 +44,17 @@ export const backupJobs: Handler<"backup-jobs"> = {
   async run(context, { folder }) {
     const commands: BackupCommand[] = [];
     for (const name of jobNames(context)) {
-      const file = jobFile(context, name, "json");
-      const text = context.files.read(file) ?? "";
+      const text = context.files.read(jobFile(context, name, "json")) ?? "";
       // By its text, so that a damaged definition is reported.
       if (!text.includes(`/back-up-volume",${JSON.stringify(folder)},`)) continue;
-      const definition = parseJson<TaskInfo>(
-        text.includes('"REFERENCE"') ? await fetched(context, name, file) : text,
-      );
-      if (definition === undefined)
+      if (parseJson(text) === undefined)
         throw new Failure(
           `the definition of the backup job ${name} is damaged; name its repository with --from`,
         );
+      const definition = JSON.parse(await jobWithSecrets(context, name)) as TaskInfo;
       const command = definition.command as Omit<BackupCommand, "hasRole">;
       commands.push({ ...command, hasRole: definition.container_spec?.role !== undefined });
     }
     return commands;
   },
 };
-
-async function fetched({ processes, paths }: Host, name: string, file: string): Promise<string> {
-  const { code, stdout, stderr } = await processes.run(`${paths.root}/bin/fetch-secrets`, [name, file]);
-  if (code !== 0) throw new Failure(stderr.trim());
-  return stdout;
-}

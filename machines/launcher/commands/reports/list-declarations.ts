@@ -1,9 +1,9 @@
 import type { Declaration, Routes } from "../../../../lib/contracts/declaration-format";
 import { generationAt } from "../../../../lib/contracts/generation";
-import { imageOf, parseJson, type TaskInfo } from "../../../runtime/model/definition";
+import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
-import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
+import { isPaused, jobNames, readJob, readJobDefinition } from "../../jobs/job-files";
 import { readAmendment } from "../../model/amendment";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { readPolicy } from "../../protection/policies";
@@ -50,7 +50,7 @@ function ofJob(host: Host, name: string): Declaration {
     name,
     isJob: true,
     generation: generationAt(readJob(host, name)?.declaredAt || 0),
-    ...versionIn(parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json")))),
+    ...versionIn(readJobDefinition(host, name)),
     isPaused: isPaused(host, name),
   };
 }

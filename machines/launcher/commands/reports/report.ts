@@ -1,16 +1,17 @@
 /** Reports why a replica of a service does not start. */
+import { MISFIT_FILE } from "../../../../lib/contracts/image-settings";
 import type { ReplicaReport } from "../../../../lib/contracts/requests/waits";
 import { NO_SUCH_IMAGE } from "../../../../lib/contracts/script-lines";
 import { fillId, parseTaskId } from "../../../runtime/model/ids";
 import type { View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
-import { plainLine } from "../../events/event";
+import { plainLine } from "../../events/changes";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { droppedOf } from "../../protection/refusals";
 import { freeLines, hintsOnRoom } from "./agent-hints";
-import { SandboxFile, type Stream, STREAMS } from "./sandbox";
+import { readNote, SandboxFile, type Stream, STREAMS } from "./sandbox";
 
 /** Lines of each output in a report, and while the wait goes on. */
 const WRITTEN_LINES = 15;
@@ -95,17 +96,11 @@ export async function missingImage(host: Host, { replica, hash }: Wanted): Promi
   return isMissing ? plainLine(`${replica} cannot get its image: ${reasonOf({ message })}`) : undefined;
 }
 
-/** Why the last failed run of a definition does not fit its image, if that is why it failed. The agent's mesos-containerizer writes that. */
+/** Why the last failed run of a definition does not fit its image, if that is why it failed. */
 export async function refusalOfImage(host: Host, view: View, hash: string): Promise<string | undefined> {
   const failed = await lastFailure(host, hash);
-  const lines = failed === undefined ? [] : await lastLines(fileOf(host, view, failed, "stderr"));
-  const cause = lines.find((line) => /^the image has no '.*' in \/etc\/(passwd|group)$/.test(line));
-  if (cause !== undefined) return `${cause}; correct 'user', or give its number`;
-  return lines.find((line) =>
-    /^the image( has no (ENTRYPOINT|HEALTHCHECK)|'s VOLUME .* would lose its data at each restart); /.test(
-      line,
-    ),
-  );
+  const text = failed && (await readNote(host, view, failed, MISFIT_FILE));
+  return text ? plainLine(text) : undefined;
 }
 
 async function lastFailure(host: Host, hash: string): Promise<Attempt | undefined> {

@@ -1,7 +1,8 @@
 /** Reads the output of tasks from their sandboxes on the agents. */
 import { parseJson } from "../../../runtime/model/definition";
 import { ownLines } from "../../../runtime/model/executor-lines";
-import type { Mesos } from "../../../runtime/system/ports";
+import type { View } from "../../../runtime/model/view";
+import type { Host, Mesos } from "../../../runtime/system/ports";
 
 /** One run of a task: the ids of the task, its framework and its agent. */
 export interface Run {
@@ -29,9 +30,9 @@ export class SandboxFile {
     private readonly mesos: Mesos,
     private readonly endpoint: string,
     { task, framework }: Run,
-    stream: Stream,
+    name: string,
   ) {
-    this.path = `/files/read?path=/frameworks/${framework}/executors/${task}/runs/latest/${stream}`;
+    this.path = `/files/read?path=/frameworks/${framework}/executors/${task}/runs/latest/${name}`;
   }
 
   public async size(): Promise<number | undefined> {
@@ -87,4 +88,15 @@ export class SandboxFile {
   private async ask(query: string): Promise<{ offset?: number; data?: string } | undefined> {
     return parseJson(await this.mesos.read(this.endpoint, `${this.path}&${query}`));
   }
+}
+
+/** The beginning of a small file that the agent's programs keep in the sandbox of a run. Undefined if it is missing, or the agent does not answer. */
+export async function readNote(
+  { mesos }: Host,
+  { agents }: View,
+  run: Run,
+  name: string,
+): Promise<string | undefined> {
+  const agent = agents.find(({ id }) => id === run.agent);
+  return (await (agent && new SandboxFile(mesos, agent.endpoint, run, name))?.part(0, 2000))?.trim();
 }

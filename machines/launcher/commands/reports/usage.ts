@@ -1,13 +1,17 @@
 import type { TaskUsage } from "../../../../lib/contracts/requests/status";
 import { parseJson } from "../../../runtime/model/definition";
-import { hostOf, type TaskJson } from "../../../runtime/model/mesos-json";
+import {
+  hostOf,
+  memoryBytesOf,
+  type Statistics,
+  statisticsByExecutor,
+  type TaskJson,
+} from "../../../runtime/model/mesos-json";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 
 const MEASURE_SEC = 2;
 const MIB = 2 ** 20;
-
-type Statistics = Readonly<Record<string, number | undefined>>;
 
 export const usage: Handler<"usage"> = {
   async run(context) {
@@ -37,11 +41,8 @@ async function measure(host: Host, endpoint: string): Promise<TaskUsage[] | unde
   );
 }
 
-/** By the ids of the framework and the executor. */
-async function statisticsOf({ mesos }: Host, endpoint: string): Promise<Map<string, Statistics | undefined>> {
-  type Item = { framework_id: string; executor_id: string; statistics?: Statistics };
-  const items = parseJson<Item[]>(await mesos.read(endpoint, "/monitor/statistics")) ?? [];
-  return new Map(items.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));
+async function statisticsOf({ mesos }: Host, endpoint: string) {
+  return statisticsByExecutor(parseJson(await mesos.read(endpoint, "/monitor/statistics")));
 }
 
 function usageOf(
@@ -58,8 +59,7 @@ function usageOf(
     cpus_reserved: Number(task.resources?.cpus ?? 0),
     memory_reserved_bytes: Number(task.resources?.mem ?? 0) * MIB,
     cpus: Number.isFinite(cpus) ? cpus : null,
-    // Without the cache, which Linux can drop.
-    memory_bytes: now.mem_rss_bytes ?? now.mem_anon_bytes ?? now.mem_total_bytes ?? null,
+    memory_bytes: memoryBytesOf(now) ?? null,
     memory_limit_bytes: task.limits?.mem ? Number(task.limits.mem) * MIB : undefined,
   };
 }

@@ -1,9 +1,11 @@
 import type { WaitEvent } from "../../../../lib/contracts/requests/waits";
 import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";
+import { titleOf } from "../../../runtime/router/routes";
+import { BEING_ORDERED, NOT_SERVED } from "../../certificates/rules";
 import { askLeader } from "../../feed/ask-leader";
-import { queryRoutes, readShared, routersAmong } from "../../routes/router";
-import { parseRouting, routesFile } from "../../routes/service-routes";
+import { readShared, routersAmong } from "../../routes/router";
+import { parseRouting, routesFile, routesIn } from "../../routes/service-routes";
 import { WaitEnd } from "../../updates/awaited";
 import type { Context } from "../command";
 import { portKey } from "../services/outgoing";
@@ -16,10 +18,6 @@ interface Uncertified {
   readonly reason: string;
 }
 
-interface RouterStatus {
-  readonly uncertified?: readonly Uncertified[];
-}
-
 /** Waits until the routers serve the routes and replicas of a service, and reports on its certificates. */
 export async function awaitRoutes(
   context: Context,
@@ -28,13 +26,17 @@ export async function awaitRoutes(
 ): Promise<void> {
   await awaitRouters(context);
   const line = context.files.read(routesFile(context, name)) ?? "";
-  const titles = await queryRoutes(context, line, ".[] | title");
+  const routes = routesIn(context, [line]);
   emit({
     kind: "routed",
-    text: `the routers serve ${name} at ${[...titles, ...(parseRouting(line)?.ports ?? []).map(portKey)].join(", ")}`,
+    text: `the routers serve ${name} at ${[...routes.map(titleOf), ...(parseRouting(line)?.ports ?? []).map(portKey)].join(", ")}`,
   });
   if (readShared(context, "names")?.trim())
-    await reportCertificates(context, await queryRoutes(context, line, ".[].host // empty"), emit);
+    await reportCertificates(
+      context,
+      routes.flatMap(({ host }) => host ?? []),
+      emit,
+    );
 }
 
 async function awaitRouters(context: Context): Promise<void> {
@@ -77,10 +79,7 @@ async function reportCertificates(
   const { clock, periods } = context;
   const begin = clock.elapsed();
   let lacking = await uncertified(context, hosts);
-  while (
-    clock.elapsed() - begin <
-    patienceFor(lacking.map(({ reason }) => reason).join("\n"), periods.CERTIFICATE_SEC)
-  ) {
+  while (clock.elapsed() - begin < patienceFor(lacking, periods.CERTIFICATE_SEC)) {
     await clock.sleep(2);
     lacking = await uncertified(context, hosts);
   }
@@ -90,14 +89,15 @@ async function reportCertificates(
   context.log("the masters keep trying, and HTTP works meanwhile; for news, run: npx cdktf-mesos status");
 }
 
-function patienceFor(reasons: string, orderSec: number): number {
-  if (reasons.includes("being ordered")) return orderSec;
+function patienceFor(lacking: readonly Uncertified[], orderSec: number): number {
+  if (lacking.some(({ reason }) => reason === BEING_ORDERED)) return orderSec;
   // The leading master may have asked before the routers served the name.
-  return reasons.includes("at this name yet") ? orderSec / 3 : 0;
+  return lacking.some(({ reason }) => reason === NOT_SERVED) ? orderSec / 3 : 0;
 }
 
 /** Those of these names that lack a certificate, each with the reason. */
 async function uncertified({ processes, paths }: Context, hosts: readonly string[]): Promise<Uncertified[]> {
   const { stdout } = await processes.run(`${paths.router}/bin/router-status`, []);
-  return (parseJson<RouterStatus>(stdout)?.uncertified ?? []).filter(({ host }) => hosts.includes(host));
+  const status = parseJson<{ uncertified?: Uncertified[] }>(stdout);
+  return (status?.uncertified ?? []).filter(({ host }) => hosts.includes(host));
 }

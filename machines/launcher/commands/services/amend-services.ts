@@ -1,17 +1,18 @@
 import type { Amendment } from "../../../../lib/contracts/amendment-format";
 import { parseJson } from "../../../runtime/model/definition";
-import { ADDRESSES_ASSET, assignmentsFile, servedFile } from "../../addresses/address-files";
+import { ADDRESSES_ASSET, assignmentsFile, servedFile } from "../../addresses/address-book";
+import type { Handler } from "../../api/handler";
 import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions/shared-file";
 import { amendedNames, amendmentFile, readAmendment } from "../../model/amendment";
 import { REPAIR } from "../../model/damage";
 import { readService } from "../../model/declared";
 import { keepFormerSharers } from "../../model/sharers";
-import { keepFormerLinks } from "../../protection/policies";
+import { formerLinksFolder, keepFormerLinks } from "../../protection/policies";
 import { ALL_POLICIES } from "../../protection/publisher";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { type Claim, parseOwner, readClaims, withClaim, writeClaims } from "../owners";
+import { type Claim, isOwn, parseOwner, readClaims, withClaim, writeClaims } from "../owners";
 import { endOutgoing } from "./outgoing";
 import { kindOf } from "./stop-service";
 
@@ -88,3 +89,17 @@ async function amendService(context: Context, name: string, text: string, stack:
   context.files.write(amendmentFile(context, name), `${text}\n`);
   if (readService(context, name).installed.length > 0) await context.launcher.reload(name);
 }
+
+/** Those of other stacks stay: their deploys may be unfinished. */
+export const dropFormerLinks: Handler<"drop-former-links"> = {
+  isHosted: () => true,
+  async run(context, { owner }) {
+    const folder = formerLinksFolder(context);
+    const names = context.files.list(folder).filter((name) => {
+      const claims = readClaims(context, name);
+      return owner === undefined || claims.length === 0 || claims.some((claim) => isOwn(owner, claim));
+    });
+    for (const name of names) context.files.remove(`${folder}/${name}`);
+    if (names.length > 0) await context.launcher.reload(ALL_POLICIES);
+  },
+};

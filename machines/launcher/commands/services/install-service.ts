@@ -1,12 +1,7 @@
 import type { ServiceOptions, Upload } from "../../../../lib/contracts/requests/deploys";
 import { type TaskSpec, versionOf } from "../../../../lib/contracts/task-spec";
-import {
-  labelOf,
-  MOST_REPLICAS,
-  parseJson,
-  type TaskInfo,
-  volumeResources,
-} from "../../../runtime/model/definition";
+import { MOST_REPLICAS, parseJson, type TaskInfo, volumeResources } from "../../../runtime/model/definition";
+import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { keepState, keptState, staysDown } from "../../hand-over/services";
@@ -20,23 +15,22 @@ import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
 import { prepareRoutes } from "../../routes/service-routes";
 import { widenRoutes } from "../../scaling/apply";
-import { installPolicy } from "../../scaling/installation";
+import { installPolicy } from "../../scaling/commands";
 import { passesImageCheck } from "../../updates/image-checks";
 import { markAwaited } from "../../updates/records";
 import { noteUpdate, requireNoFailure } from "../../updates/service";
 import { giveUpJob } from "../change-of-kind";
-import { type Context, Failure, requireName } from "../command";
+import { type Context, Failure, leadsNow, requireName } from "../command";
 import { noteOutcome } from "../images/failed-versions";
 import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
-import { leadsNow } from "../reports/is-leading";
 import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { offerRoutes, outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
 import { awaitedRoutesFile, pausedFile, requireAmendment, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
-import { type DesiredTask, installWanted, isOutranked, startTasks, taskFinder } from "./wanted";
+import { type DesiredTask, installWanted, isOutranked, startTasks, taskChooser } from "./wanted";
 
 export const installService: Handler<"install-service"> = {
   // The launcher's process can neither check routes, nor change the links for jobs and scales in Mesos' own folder.
@@ -78,7 +72,9 @@ async function install(
   const pin = chosenPin(context, name, declared, options);
   const image = pulledImage(pin);
   const first = image === undefined ? declared : withImage(name, declared, image, true);
-  const tasksOf = (count: number) => desiredTasksOf(service, first, count, generation);
+  const taskOf = taskChooser(service, generation);
+  const tasksOf = (length: number) =>
+    Array.from({ length }, (_, index) => taskOf(`${name}-${index + 1}`, first));
   const kept = await keptState(context, service, tasksOf(replicas), { ...options, autoscaling });
   // `scale` may have added replicas.
   const desired = tasksOf(Math.max(replicas, kept?.scale?.replicas ?? 0));
@@ -92,11 +88,7 @@ async function install(
   const routes = await prepareRoutes(context, name, upload, outgoingServices(context));
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
-  dropFormerSharers(context, name, () =>
-    [...service.installed, ...readPrevious(context, name)].flatMap((one) =>
-      volumeResources(one.resources ?? []),
-    ),
-  );
+  dropFormerSharers(context, name, () => mountedVolumes(context, service));
   if (isUpdate(service, desired))
     await keepOldVersion(context, service, desired, declared, autoscaling !== undefined);
   const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
@@ -125,6 +117,11 @@ async function install(
   }
   const tasks = desired.map(({ task }) => task);
   await startTasks(context, name, tasks);
+}
+
+/** The volumes of the versions that can still run. */
+function mountedVolumes(host: Host, { name, installed }: Service): string[] {
+  return [...installed, ...readPrevious(host, name)].flatMap((one) => volumeResources(one.resources ?? []));
 }
 
 function requireSpec(name: string, { spec }: Partial<Upload>): TaskSpec & { readonly replicas: number } {
@@ -163,24 +160,6 @@ async function keepOldVersion(
   const [served] = readPrevious(context, name);
   await noteOutcome(context, service, served, next);
   if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
-}
-
-/** A task for each replica. One that this master has with the same hash stays. */
-function desiredTasksOf(
-  service: Service,
-  definition: TaskInfo,
-  count: number,
-  generation: number,
-): DesiredTask[] {
-  const hash = labelOf(definition, "definition") ?? "-";
-  const installedTask = taskFinder(service);
-  return Array.from({ length: count }, (_, index): DesiredTask => {
-    const replica = `${service.name}-${index + 1}`;
-    const found = installedTask(replica, hash);
-    if (found !== undefined) return { replica, task: found, hash };
-    const task = `${replica}-${generation}`;
-    return { replica, task, hash, definition: JSON.stringify({ ...definition, task_id: { value: task } }) };
-  });
 }
 
 /** Whether the first replica gets another definition than the one that this host wants. */

@@ -3,7 +3,7 @@ import { parseTaskId } from "../../../runtime/model/ids";
 import type { Service } from "../../model/declared";
 import { type Context, Failure } from "../command";
 import { previousFile } from "./service-files";
-import { type DesiredTask, installWanted, startTasks, taskFinder } from "./wanted";
+import { installWanted, startTasks, taskChooser } from "./wanted";
 
 /** Makes complete definitions the wanted ones, by default with no version to return to. A service that was stopped by hand stays stopped. */
 export async function switchTo(
@@ -14,7 +14,13 @@ export async function switchTo(
   { keepsPrevious = false } = {},
 ): Promise<void> {
   const { name } = service;
-  const desiredTasks = desiredTasksOf(service, definitions, generation);
+  const taskOf = taskChooser(service, generation);
+  const desiredTasks = definitions.map((definition) => {
+    const old = parseTaskId(definition?.task_id?.value ?? "");
+    if (!definition || old?.service !== name || old.isFill || labelOf(definition, "definition") === undefined)
+      throw new Failure(`${name}: the previous version is damaged; deploy a good one`);
+    return taskOf(old.replica, definition);
+  });
   if (!desiredTasks.some(({ replica }) => replica === `${name}-1`))
     throw new Failure(`${name}: no version was given`);
   if (!keepsPrevious) context.files.remove(previousFile(context, name));
@@ -22,23 +28,4 @@ export async function switchTo(
   await installWanted(context, service, desiredTasks, generation);
   const tasks = desiredTasks.map(({ task }) => task);
   await (service.isPaused ? context.launcher.reload(name) : startTasks(context, name, tasks));
-}
-
-function desiredTasksOf(
-  service: Service,
-  definitions: readonly (TaskInfo | undefined)[],
-  generation: number,
-): DesiredTask[] {
-  const installedTask = taskFinder(service);
-  return definitions.map((definition) => {
-    const old = parseTaskId(definition?.task_id?.value ?? "");
-    const hash = labelOf(definition, "definition");
-    if (old?.service !== service.name || old.isFill || hash === undefined)
-      throw new Failure(`${service.name}: the previous version is damaged; deploy a good one`);
-    const { replica } = old;
-    const found = installedTask(replica, hash);
-    if (found !== undefined) return { replica, task: found, hash };
-    const task = `${replica}-${generation}`;
-    return { replica, task, hash, definition: JSON.stringify({ ...definition, task_id: { value: task } }) };
-  });
 }

@@ -1,4 +1,6 @@
 /** Changes which tasks of a service should run, on this host. The caller holds the service's lock. */
+import type { TaskInfo } from "../../../../lib/contracts/definition-format";
+import { labelOf } from "../../../runtime/model/definition";
 import { isSettled, type Task, type View } from "../../../runtime/model/view";
 import { leftDownFile } from "../../hand-over/files";
 import { readCompletion, revokeCompletion } from "../../model/completion";
@@ -27,10 +29,16 @@ export interface DesiredTask {
   readonly definition?: string;
 }
 
-/** Returns a function that finds the newest task of a replica that this host has with a definition of that hash. */
-export function taskFinder({ installed }: Service): (replica: string, hash: string) => string | undefined {
+/** Returns a function that gives a replica its task. The newest one that this host has with the same hash stays. */
+export function taskChooser({ installed }: Service, generation: number) {
   const tasks = new Map(installed.map(({ replica, hash, id }) => [`${replica} ${hash}`, id]));
-  return (replica, hash) => tasks.get(`${replica} ${hash}`);
+  return (replica: string, definition: TaskInfo): DesiredTask => {
+    const hash = labelOf(definition, "definition") ?? "-";
+    const found = tasks.get(`${replica} ${hash}`);
+    if (found !== undefined) return { replica, task: found, hash };
+    const task = `${replica}-${generation}`;
+    return { replica, task, hash, definition: JSON.stringify({ ...definition, task_id: { value: task } }) };
+  };
 }
 
 /** Whether a deploy with a later generation has changed the service, or it was removed. */

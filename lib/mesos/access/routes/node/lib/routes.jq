@@ -1,4 +1,4 @@
-# Functions for lines "SERVICE JSON" of routes. machines/agent/routes/routes.ts describes the JSON, and must order routes in the same way.
+# Functions for lines "SERVICE JSON" of routes. machines/runtime/router/routes.ts reads the JSON, and must order routes in the same way.
 
 # The kind of certificate that a route gets with the settings of the cluster.
 def certificate($router):

@@ -1,24 +1,38 @@
-/** The routes and published ports of services. The masters read the same lines with the router's `lib/routes.jq`. */
-import type { DeclaredRoute, ServiceRoutes } from "../../runtime/feed/route-tables";
-import type { Rows } from "../../runtime/feed/table";
+/** The routes and published ports of services. The router's scripts read the same lines with its `lib/routes.jq`. */
+import type { DeclaredRoute, ServiceRoutes } from "../feed/route-tables";
+import type { Rows } from "../feed/table";
+import { parseJson } from "../model/definition";
+import type { Files } from "../system/ports";
 
-/** The router's `settings.json` on an agent. */
+/** The router's `settings.json`. */
 export interface RouterSettings {
   /** Whether a load balancer ends HTTPS. */
   readonly behindHttps?: boolean;
   readonly trustedProxies?: readonly string[];
   /** The only networks that get routes. By default, the firewall decides. */
   readonly routeCidrs?: readonly string[];
+  /** Another authority gets other keys, so no certificate of a test server stays in use. */
   readonly acmeServer?: string;
   readonly keyVersion?: string;
   /** The port to which a load balancer sends what it gets at port 53. */
   readonly dnsPort?: number;
+  readonly acmeEmail?: string;
+  readonly dnsProvider?: string;
+  /** The resources of the groups that AWS scales, which have no router. */
+  readonly scaledGroups?: readonly string[];
+  readonly networkBalancer?: boolean;
+  readonly sharedAddress?: string;
 }
 
 export type Service = ServiceRoutes & { readonly task: string };
 
 /** Its `certificate` is the kind that it gets with the settings of the cluster. */
 export type Route = DeclaredRoute & Pick<Service, "task" | "copies">;
+
+/** Empty without a router. @param folder as `Paths.routerSettings` */
+export function readRouterSettings(files: Files, folder: string): RouterSettings {
+  return parseJson<RouterSettings>(files.read(`${folder}/settings.json`)) ?? {};
+}
 
 /** Reads lines `SERVICE JSON`. */
 export function parseServices(text: string): Service[] {

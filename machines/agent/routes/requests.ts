@@ -1,0 +1,37 @@
+import type { Drain, RequestCounts } from "../../runtime/feed/messages";
+import type { Machine } from "../machine";
+import { outputOf } from "./router";
+
+/**
+ * The requests for some services that HAProxy has answered since its last reload. Backends are named `SERVICE:PORT:NUMBER`, and one that
+ * only redirects has port 0.
+ *
+ * @see https://docs.haproxy.org/2.6/management.html#9.1
+ */
+export function requestCounts(csv: string, services: readonly string[]): RequestCounts {
+  const [names = [], ...rows] = csv.split("\n").map((line) => line.split(","));
+  const counts = new Map<string, number>();
+  for (const row of rows) {
+    const [service = "", port] = row[0]?.split(":") ?? [];
+    if (row[1] !== "BACKEND" || !Number(port) || !services.includes(service)) continue;
+    const answers = row.filter((_, index) => names[index]?.startsWith("hrsp_"));
+    counts.set(
+      service,
+      answers.reduce((sum, one) => sum + Number(one), counts.get(service) ?? 0),
+    );
+  }
+  return [...counts];
+}
+
+/**
+ * The tasks at which this router has no open request. HAProxy closes its connection to a task after each answer. Unlike its statistics,
+ * the kernel also knows the connections of the processes that a reload has replaced.
+ */
+export async function withoutRequests(machine: Machine, drains: readonly Drain[]): Promise<Drain[]> {
+  const listing = await outputOf(machine, "ss -Htn4 state established state syn-sent");
+  const peers = new Set(listing.match(/[\d.]+:\d+(?= *$)/gm));
+  // Other ports do not count: Mesos' agent stays connected to the executor, which has the task's address.
+  return drains.filter(({ address, ports }) =>
+    ports?.split(",").every((port) => !peers.has(`${address}:${port}`)),
+  );
+}
