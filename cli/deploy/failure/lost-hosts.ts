@@ -6,6 +6,7 @@ import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { askVolumes } from "../../../client/cluster/volumes/volume-states";
 import { COMMAND } from "../../../client/terminal/command-name";
+import { outputsOf } from "../../../client/terraform/plan";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { changesOf } from "../summary/changes";
@@ -40,11 +41,7 @@ export async function withLosses(
     ({ action }) => action === undefined || action === "update",
   );
   if (kept.length === 0 || signal.aborted) return failure;
-  const outputs = Object.fromEntries(
-    Object.entries(planned.plan?.output_changes ?? {}).flatMap(([key, { after }]) =>
-      after ? [[key, { value: after }] as const] : [],
-    ),
-  );
+  const outputs = outputsOf(planned.plan, "after");
   for (const output of ownOutputs(outputs)) {
     // Values that are known only after the deploy are missing.
     if (![output.key_file, ...[...output.masters, ...output.agents].map(({ host }) => host)].every(Boolean))

@@ -1,3 +1,4 @@
+import { parsed } from "../../../lib/contracts/attempt";
 import { FORMAT } from "../../../lib/contracts/format";
 import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
 import type {
@@ -131,7 +132,8 @@ export class Session {
   }
 
   private receive(text: string): void {
-    const message = messageIn(text);
+    // A login shell may greet, and a line may be cut off.
+    const message = text.startsWith("{") ? parsed<LauncherMessage>(text) : undefined;
     if (message === undefined) return;
     if ("ready" in message) {
       this.isReady = true;
@@ -158,14 +160,5 @@ export class Session {
     for (const { reject } of this.pending.values()) reject(error);
     this.pending.clear();
     this.channel.hold?.(false);
-  }
-}
-
-/** Undefined for the greeting of a login shell, and for a line that was cut off. */
-function messageIn(line: string): LauncherMessage | undefined {
-  try {
-    return line.startsWith("{") ? (JSON.parse(line) as LauncherMessage) : undefined;
-  } catch {
-    return undefined;
   }
 }

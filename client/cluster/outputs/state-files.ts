@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { readJson } from "../../../lib/contracts/text-file";
 import { hasCluster, type StackOutputs } from "./cluster-outputs";
 
 /** The outputs in the state files at cdktf's default place, by stack, if they have a cluster. Reading them needs no synth. */
@@ -10,17 +11,9 @@ export function outputsInStateFiles(project: string): Map<string, StackOutputs> 
     fs.readdirSync(project).flatMap((file) => {
       const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
       if (stack === undefined) return [];
-      const outputs = outputsIn(path.join(project, file));
+      // Terraform leaves an empty file when it moves a state to another backend.
+      const outputs = readJson<{ outputs?: StackOutputs }>(path.join(project, file))?.outputs ?? {};
       return hasCluster(outputs) ? [[stack, outputs] as const] : [];
     }),
   );
-}
-
-/** Terraform leaves an empty file when it moves a state to another backend. */
-function outputsIn(file: string): StackOutputs {
-  try {
-    return (JSON.parse(fs.readFileSync(file, "utf8")) as { outputs?: StackOutputs }).outputs ?? {};
-  } catch {
-    return {};
-  }
 }

@@ -1,6 +1,7 @@
 /** Runs `keep-state` on one master. */
 import * as fs from "node:fs";
 import { gunzipSync } from "node:zlib";
+import { attempt } from "../../../lib/contracts/attempt";
 import { printable } from "../../terminal/printable";
 import type { DeployedCluster } from "../deployed-cluster";
 import { machineLogin } from "../ssh/login";
@@ -53,9 +54,9 @@ export class Master {
 
   public kept(key: string): Kept {
     const [header, mark] = [this.fact("copy", key), this.fact("mark", key)];
-    const { revision, lineage = "", serial, digest, content } = header ?? {};
+    const { revision, lineage = "", serial, digest, content = "" } = header ?? {};
     const copy = digest ? { lineage, serial: Number(serial), revision: Number(revision), digest } : undefined;
-    const text = unpacked(content);
+    const text = attempt(() => gunzipSync(Buffer.from(content, "base64")).toString()) ?? "";
     const found = versionOf(text);
     const isWhole = copy !== undefined && VERSION_KEYS.every((name) => found?.[name] === copy[name]);
     return {
@@ -152,13 +153,5 @@ export class Master {
   private fact<Kind extends Answer["kind"]>(kind: Kind, key?: string): Answer<Kind> | undefined {
     const found = this.report.find((one) => one.kind === kind && (!("key" in one) || one.key === key));
     return found as Answer<Kind> | undefined;
-  }
-}
-
-function unpacked(encoded = ""): string {
-  try {
-    return gunzipSync(Buffer.from(encoded, "base64")).toString();
-  } catch {
-    return "";
   }
 }

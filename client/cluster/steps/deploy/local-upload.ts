@@ -1,40 +1,33 @@
 /** Collects what a step sends of a service or a job. */
 import * as fs from "node:fs";
+import { parsed } from "../../../../lib/contracts/attempt";
 import { PINS_VARIABLE, type TaskInstallation } from "../../../../lib/contracts/deploy-steps";
 import type { DeployOptions, Installation } from "../../../../lib/contracts/requests/deploys";
 import type { TaskSpec } from "../../../../lib/contracts/task-spec";
 
 export function installationOf(input: TaskInstallation): Omit<Installation, "generation"> & DeployOptions {
   const { name, owner, archiveFile, secretFiles, hasHeldSecrets, staysStopped } = input;
-  const spec = parsed<TaskSpec>(
-    input.spec.join(""),
-    `the definition of ${name} is not valid JSON; check the values that Terraform fills in for quotes and backslashes`,
-  );
+  // The error of JSON.parse would quote the text.
+  const spec = parsed<TaskSpec>(input.spec.join(""));
+  if (spec === undefined)
+    throw new Error(
+      `the definition of ${name} is not valid JSON; check the values that Terraform fills in for quotes and backslashes`,
+    );
   const secrets = Object.fromEntries(
     secretFiles.map(([quoted, file]) => [JSON.parse(quoted) as string, readSecret(quoted, file)]),
   );
   const archive = archiveFile === undefined ? undefined : readSynthesized(archiveFile);
-  const pulls = parsed<Record<string, string[]> | null>(
-    process.env[PINS_VARIABLE] || "{}",
-    `${PINS_VARIABLE} is not valid JSON; unset it, because only the command cdktf-mesos sets it`,
-  )?.[name];
+  const pins = parsed<Record<string, string[]>>(process.env[PINS_VARIABLE] || "{}");
+  if (pins === undefined)
+    throw new Error(`${PINS_VARIABLE} is not valid JSON; unset it, because only cdktf-mesos sets it`);
   return {
     name,
     owner,
     upload: { spec, secrets, archive },
     hasHeldSecrets,
     staysStopped,
-    pulls: Array.isArray(pulls) ? pulls : undefined,
+    pulls: Array.isArray(pins[name]) ? pins[name] : undefined,
   };
-}
-
-/** Node's own error would quote the text. */
-function parsed<T>(json: string, problem: string): T {
-  try {
-    return JSON.parse(json) as T;
-  } catch {
-    throw new Error(problem);
-  }
 }
 
 function readSynthesized(file: string): string {
