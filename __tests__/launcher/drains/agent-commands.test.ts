@@ -1,5 +1,5 @@
 import type { Command } from "../../../machines/launcher/commands/command";
-import { ENTRY_POINTS } from "../../../machines/launcher/commands";
+import { COMMANDS } from "../../../machines/launcher/commands";
 import { LABELS } from "../../../machines/runtime/model/definition";
 import { FRAMEWORK_NAME, MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
 import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
@@ -24,7 +24,7 @@ let calls: string[];
 let answer: (type: string, agent: string) => boolean;
 let openSubscriptions: number;
 
-const run = (name: string, args = [ADDRESS]) => host.run(name, ENTRY_POINTS[name] as Command, args);
+const run = (name: string, args = [ADDRESS]) => host.run(name, COMMANDS[name] as Command, args);
 const change = (more: Partial<MasterState>) => (host.state = host.state && { ...host.state, ...more });
 const frameworks = () => host.state?.frameworks ?? [];
 const relabel = (id: string, labels: FrameworkJson["labels"]) =>

@@ -13,7 +13,7 @@ describe("install-launcher on a new master", () => {
       stderr: "",
     });
 
-    expect(files.list(`${ROOT}/bin`)).toEqual(["api", "fetch-secrets", "status", "stop-task"]);
+    expect(files.list(`${ROOT}/bin`)).toEqual(["api", "fetch-secrets", "status", "stop-service"]);
     expect(master.installed()).toMatchObject({
       [`${ROOT}/bin/status`]: `#!/bin/sh\nexec /usr/bin/node ${ROOT}/launcher.js status "$@"\n`,
       [`${ROOT}/bin/fetch-secrets`]: expect.stringContaining("\nexec /usr/bin/node "),

@@ -12,7 +12,7 @@ export const LINKS = `${UNITS}/multi-user.target.wants`;
 export const UPLOAD = "/home/admin/upload";
 
 const TEMPLATES = ["lib/mesos-launcher.service", "lib/count-failures", "lib/api", "lib/relay"];
-const NAMES = ["status", "stop-task", "install-launcher"];
+const NAMES = ["status", "stop-service", "install-launcher"];
 
 /** A master with an uploaded launcher, and as much of systemd as an installation uses. */
 export class Master extends TestHost {

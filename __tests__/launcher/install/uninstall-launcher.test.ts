@@ -5,19 +5,13 @@ import { Master, ROOT, UNITS } from "./master";
 
 const [WEB, SHOP] = ["web-1-20260101000000", "web-shop-1-20260101000000"];
 
-/** A master that does not lead, so that `stop-task` only removes definitions. */
+/** A master that does not lead, so that it first only removes definitions. */
 async function installed(): Promise<Master> {
   const master = new Master();
   await master.installLauncher();
   for (const task of [WEB, SHOP]) master.install(definitionOf(task));
   const frameworks = [frameworkJson("F-1", taskJson(WEB)), frameworkJson("F-2", taskJson(SHOP))];
   master.state = masterState(frameworks, { leader: "master@10.0.0.2:5050" });
-  master.instead = (call) => {
-    const [program, ...tasks] = call.split(" ");
-    if (program === `${ROOT}/bin/stop-task`)
-      for (const task of tasks) master.files.remove(`${ROOT}/tasks/${task}.json`);
-    return undefined;
-  };
   return master;
 }
 

@@ -1,7 +1,7 @@
 import { readJob } from "../../../machines/launcher/jobs/job-files";
 import { generationAt } from "../../../lib/contracts/generation";
 import type { Command } from "../../../machines/launcher/commands/command";
-import { ENTRY_POINTS } from "../../../machines/launcher/commands";
+import { COMMANDS } from "../../../machines/launcher/commands";
 import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
 import { refusalsFile } from "../../../machines/launcher/protection/refusals";
 import { logText } from "../../../lib/contracts/requests/logs";
@@ -30,7 +30,7 @@ beforeEach(() => {
     program === "systemd-analyze" ? simpleCalendar(args) : { code: 0, stdout: "", stderr: "" };
 });
 
-const run = (name: string, ...args: string[]) => host.run(name, ENTRY_POINTS[name] as Command, args);
+const run = (name: string, ...args: string[]) => host.run(name, COMMANDS[name] as Command, args);
 const file = (kind: string) => `${host.paths.jobs}/job.${kind}`;
 const uploadOf = (settings: string) => JSON.stringify(specOf({ name: "job", job: jobSettings(settings) }));
 

@@ -135,7 +135,7 @@ describe("wait-service", () => {
 
   it("restarts its time limit for each replica, and lists those that wait for their turn", async () => {
     host.install(definitionOf(SECOND));
-    record(host, SECOND, { decision: "wait web-1 must be updated first" });
+    record(host, SECOND, { isQueued: true });
     host.clock.after(8, () => runs(taskJson(TASK)));
     host.clock.after(16, () => runs(taskJson(TASK), taskJson(SECOND)));
 

@@ -1,5 +1,5 @@
 import type { Command } from "../../../machines/launcher/commands/command";
-import { ENTRY_POINTS } from "../../../machines/launcher/commands";
+import { COMMANDS } from "../../../machines/launcher/commands";
 import { EventReader } from "../../../machines/launcher/events/event-files";
 import { Broadcast } from "../../../machines/launcher/feed/broadcast";
 import { damagedFiles } from "../../../machines/launcher/model/damage";
@@ -15,7 +15,7 @@ const ROOT = "/opt/cdktf-mesos/launcher";
 const TASK = `web-1-${FIRST}`;
 
 async function report(host: TestHost, name: string): Promise<string> {
-  return (await host.run(name, ENTRY_POINTS[name] as Command, [])).stdout;
+  return (await host.run(name, COMMANDS[name] as Command, [])).stdout;
 }
 
 describe.each<[string, (text: string) => string]>([

@@ -1,5 +1,7 @@
 import type { Command } from "../../../machines/launcher/commands/command";
-import { ENTRY_POINTS } from "../../../machines/launcher/commands";
+import { COMMANDS } from "../../../machines/launcher/commands";
+import { logStopped, stopTasks } from "../../../machines/launcher/commands/services/stop-task";
+import { readService } from "../../../machines/launcher/model/declared";
 import { NEW_RECORD, readRecord, recordFile } from "../../../machines/launcher/model/record";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { frameworkJson, masterState, taskJson, type TaskOptions, specOf } from "../support/mesos-state";
@@ -8,6 +10,16 @@ import { TestHost } from "../support/test-host";
 export const [FIRST, SECOND, THIRD] = ["20260101000000", "20260201000000", "20260301000000"] as const;
 export const UPLOADS = "/home/me/.cdktf-mesos";
 export const SILENT = { code: 0, stdout: "", stderr: "" };
+
+/** The way in which installations stop some tasks of a service. */
+const STOP_TASK: Command = {
+  usage: "TASK...",
+  accepts: () => true,
+  async run(context, tasks) {
+    await stopTasks(context, readService(context, "web"), tasks);
+    logStopped(context, tasks);
+  },
+};
 
 /** A version of the service `web` as JSON. Its SHA-256 is the hash that launchers give it. */
 export function uploaded(version = "1", more: Partial<TaskSpec> = {}): string {
@@ -29,7 +41,7 @@ export class Master extends TestHost {
   }
 
   public command(name: string, args: string[], input = "") {
-    return this.run(name, ENTRY_POINTS[name] as Command, args, { input });
+    return this.run(name, { ...COMMANDS, "stop-task": STOP_TASK }[name] as Command, args, { input });
   }
 
   public deploy(generation: string, version: string, replicas = 1) {

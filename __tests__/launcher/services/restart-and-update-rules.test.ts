@@ -288,6 +288,12 @@ describe("an earlier definition", () => {
     expect([ended, retired]).toEqual([[], [OLD]]);
   });
 
+  it("lists the wanted task of that replica as queued", () => {
+    const { queued } = wholePlan([["mine", "starts"]], { earlier: "old", replicas: 2, ...STOP });
+
+    expect(queued.map((task) => task.id)).toEqual([id("mine", 2)]);
+  });
+
   it("starts a successor for its moving task until the update comes to it, if only the wanted one must be alone", () => {
     const runs: Run[] = [
       ["mine", "starts"],

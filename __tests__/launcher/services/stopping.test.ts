@@ -52,11 +52,6 @@ describe("stop-task", () => {
     });
     expect(master.clock.elapsed()).toBe(14);
   });
-
-  it("stops none if one has no name", async () => {
-    expect((await master.command("stop-task", [OLD, "../db"])).code).toBe(1);
-    expect(master.names()).toContain(`${OLD}.json`);
-  });
 });
 
 describe("stop-service", () => {
@@ -284,7 +279,6 @@ it.each([
 
 it.each([
   ["stop-service", "NAME..."],
-  ["stop-task", "TASK..."],
   ["amend-services", "FILE [--owner=OWNER [JOB]...]"],
 ])("%s prints its usage", async (command, usage) => {
   expect(await master.command(command, [])).toEqual({

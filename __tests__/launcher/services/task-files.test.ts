@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import type { Command } from "../../../machines/launcher/commands/command";
-import { ENTRY_POINTS } from "../../../machines/launcher/commands";
+import { COMMANDS } from "../../../machines/launcher/commands";
 import { withFiles } from "../../../machines/launcher/model/task-files";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
@@ -106,7 +106,7 @@ describe("the files of a task", () => {
   });
 
   it("of a job are kept for its last two definitions, until it is removed", async () => {
-    const run = (name: string, ...args: string[]) => master.run(name, ENTRY_POINTS[name] as Command, args);
+    const run = (name: string, ...args: string[]) => master.run(name, COMMANDS[name] as Command, args);
     for (const content of ["one", "two", "three"]) {
       master.files.put(`${UPLOADS}/web.files`, archiveOf(content));
       master.files.put(`${UPLOADS}/web.json`, definition(content, { job: jobSettings() }));

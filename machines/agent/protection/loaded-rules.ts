@@ -4,8 +4,8 @@ import { hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
 import { type ContainerRules, stateFolder } from "./container-rules";
 import { refusalLines, RefusalReport } from "./refusal-report";
+import { tableOf } from "./rules";
 
-const tableOf = (container: string): string => `cdktf_mesos_task_${container}`;
 const removalOf = (container: string): string =>
   `table inet ${tableOf(container)}; delete table inet ${tableOf(container)}`;
 

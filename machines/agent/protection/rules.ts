@@ -76,7 +76,7 @@ export function rulesOf(member: Member, permissions: Permissions, addresses: Add
   const isFree = permissions.policy.mode === undefined && (!isAnyClosed || member.visits !== undefined);
   if (isFree && !onHost) return "";
   const chains = onHost ? onAgent(member, permissions, addresses) : onWeave(member, permissions, addresses);
-  const table = `table inet ${tableOf(member)}`;
+  const table = `table inet ${tableOf(member.container)}`;
   const parts = [
     ...RECORDS.map((name) => `set ${name} { ${RECORD}; }`),
     `set reconnecting { type inet_proto; flags dynamic, timeout; timeout ${RECONNECT_SEC}s; size 4; }`,
@@ -88,8 +88,7 @@ export function rulesOf(member: Member, permissions: Permissions, addresses: Add
   return `${table}; flush ${table}; ${table} { ${parts.join("; ")}; }`;
 }
 
-/** Agents know this name too. */
-const tableOf = ({ container }: Member): string => `cdktf_mesos_task_${container}`;
+export const tableOf = (container: string): string => `cdktf_mesos_task_${container}`;
 
 type Chains = Record<string, readonly string[]>;
 

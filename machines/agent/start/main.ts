@@ -7,9 +7,9 @@
  * `node start.js fill-volumes REQUEST` is the task that fills volumes.
  */
 import { readFileSync, writeFileSync } from "fs";
+import { attempt } from "../../../lib/contracts/attempt";
 import { FILL_COMMAND, type FillRequest } from "../../../lib/contracts/fill-request";
 import { MISFIT_FILE } from "../../../lib/contracts/image-settings";
-import { attempt } from "../../runtime/model/errors";
 import { taskCommand } from "./container-record";
 import { Misfit } from "./image";
 import { type LaunchInfo, variablesOf } from "./launch-info";

@@ -1,6 +1,6 @@
 import { spawnSync } from "child_process";
 import * as fs from "fs";
-import { attempt } from "../../runtime/model/errors";
+import { attempt } from "../../../lib/contracts/attempt";
 import { closing } from "../../runtime/system/descriptors";
 import type { Sandboxes } from "../reports/ports";
 

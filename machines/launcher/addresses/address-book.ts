@@ -1,7 +1,7 @@
 import type { FixedAddress } from "../../../lib/contracts/address-format";
 import type { Paths } from "../../runtime/model/paths";
 import type { Launcher } from "../daemon/part";
-import { otherMasters } from "../daemon/poll";
+import { otherMasters, Poll } from "../daemon/poll";
 import { amendedNames, amendmentFile, readAmendment } from "../model/amendment";
 import { isDamaged } from "../model/damage";
 import { readRemovals, type Removals } from "../model/removals";
@@ -23,12 +23,11 @@ export class AddressBook {
   /** The declared names that are not known. Undefined after a change. */
   private lacking?: readonly string[];
   private saved?: string;
-  private isAsking = false;
-  /** When the others have last answered, by `Clock.elapsed`, and under which leader. */
-  private asked?: { readonly at: number; readonly leader?: string };
+  private readonly poll: Poll;
 
   constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "services" | "wake">) {
     const { files, paths } = launcher.host;
+    this.poll = new Poll(launcher);
     this.known = parseAssignments(files.read(assignmentsFile(paths)));
   }
 
@@ -50,21 +49,19 @@ export class AddressBook {
 
   /** @returns the same list for as long as nothing changes; undefined while it may lack an address that agents have */
   public step(mayChoose: boolean): readonly Assignment[] | undefined {
-    const { host, view } = this.launcher;
+    const [{ host }, { poll }] = [this.launcher, this];
     const others = otherMasters(host);
-    if (others.length === 0) this.asked = { at: host.clock.elapsed(), leader: view.leader?.id };
-    const isCurrent = this.asked !== undefined && this.asked.leader === view.leader?.id;
+    if (others.length === 0) poll.repeat(0, () => undefined);
     const before = this.known;
     this.lacking ??= this.tidy();
-    if (mayChoose && isCurrent && this.lacking.length > 0) {
+    if (mayChoose && poll.isCurrent && this.lacking.length > 0) {
       this.known = merged(withNames(this.known, this.lacking, Math.floor(host.clock.now())));
       this.lacking = [];
     }
     if (this.known !== before) this.save();
     const pauseSec = this.lacking.length > 0 ? ASK_SEC.lacking : ASK_SEC.usual;
-    const isDue = !this.isAsking && (!isCurrent || host.clock.elapsed() - (this.asked?.at ?? 0) >= pauseSec);
-    if (isDue) void this.ask(others);
-    return this.asked === undefined || this.lacking.length > 0 ? undefined : this.known;
+    if (others.length > 0) poll.repeat(pauseSec, () => this.ask(others));
+    return !poll.hasAnswers || this.lacking.length > 0 ? undefined : this.known;
   }
 
   /** Drops the addresses that deploys have taken away, and returns the names that lack one. */
@@ -83,13 +80,10 @@ export class AddressBook {
   }
 
   private async ask(others: readonly string[]): Promise<void> {
-    const { host, view } = this.launcher;
-    this.isAsking = true;
+    const { host } = this.launcher;
     const texts = await Promise.all(others.map((one) => host.mesos.read(one, `/assets/${ADDRESSES_ASSET}`)));
-    this.isAsking = false;
     this.known = [...this.known, ...parseAssignments(texts.join("\n"))];
     this.lacking = undefined;
-    this.asked = { at: host.clock.elapsed(), leader: view.leader?.id };
     this.launcher.wake();
   }
 

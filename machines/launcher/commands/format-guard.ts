@@ -9,9 +9,6 @@ export const FORMAT_REFUSAL =
   `this master has format ${FORMAT}, which your version of cdktf-mesos does not write, so nothing was changed; ` +
   "deploy with the version that has created or migrated the cluster";
 
-/** The entry points that deploys call. Every request has a guard of its own. */
-const DEPLOY_COMMANDS = ["keep-images"];
-
 /** Each step of a deploy or a destroy of an older format begins with one of these. Without them, its destroy would call `stop-service`. */
 const OF_OLDER_DEPLOYS = [
   ...["begin-update", "check-agents", "current-pin", "declare-aliases", "drop-former-links"],
@@ -24,17 +21,13 @@ const REFUSING: Command = {
   run: () => Promise.reject(new Failure(FORMAT_REFUSAL)),
 };
 
-/** Makes the commands of deploys refuse a caller that does not pass `FORMAT_OPTION`. */
-export function withFormatGuard(commands: Commands): Commands {
-  return Object.fromEntries([
-    ...OF_OLDER_DEPLOYS.map((name) => [name, REFUSING] as const),
-    ...Object.entries(commands).map(
-      ([name, one]) => [name, DEPLOY_COMMANDS.includes(name) ? guarded(one) : one] as const,
-    ),
-  ]);
-}
+/** Entry points that only refuse. */
+export const FOR_OLDER_DEPLOYS: Commands = Object.fromEntries(
+  OF_OLDER_DEPLOYS.map((name) => [name, REFUSING]),
+);
 
-function guarded(command: Command): Command {
+/** Makes a command of deploys refuse a caller that does not pass `FORMAT_OPTION`. Every request has a guard of its own. */
+export function withFormatGuard(command: Command): Command {
   const own = (args: readonly string[]): string[] => args.filter((word) => word !== FORMAT_OPTION);
   return {
     usage: `${command.usage} ${FORMAT_OPTION}`.trim(),

@@ -2,7 +2,7 @@ import { nodeLargeFiles } from "../system/large-files";
 import { drainAgent, relieveAgent, reuseAgent } from "./agents/drains";
 import type { Command, Commands, Context } from "./command";
 import { fetchSecrets } from "./fetch-secrets";
-import { withFormatGuard } from "./format-guard";
+import { FOR_OLDER_DEPLOYS, withFormatGuard } from "./format-guard";
 import { keepImages } from "./images/keep-images";
 import { installLauncher } from "./install/install-launcher";
 import { REMOVE_JOB } from "./jobs/remove-job";
@@ -10,7 +10,6 @@ import { status } from "./reports/status";
 import { tellStatus } from "./reports/tell-status";
 import { amendServices } from "./services/amend-services";
 import { stopService } from "./services/stop-service";
-import { stopTask } from "./services/stop-task";
 
 function forAddress(run: (context: Context, address: string) => Promise<void>): Command {
   return {
@@ -21,19 +20,17 @@ function forAddress(run: (context: Context, address: string) => Promise<void>): 
 }
 
 /** The entry points by their names in `bin`. */
-export const ENTRY_POINTS: Commands = {
+export const COMMANDS: Commands = {
+  ...FOR_OLDER_DEPLOYS,
   "amend-services": amendServices,
   "drain-agent": forAddress(drainAgent),
   "fetch-secrets": fetchSecrets,
   "install-launcher": installLauncher(() => COMMANDS),
-  "keep-images": keepImages(nodeLargeFiles()),
+  "keep-images": withFormatGuard(keepImages(nodeLargeFiles())),
   "relieve-agent": forAddress(relieveAgent),
   "remove-job": REMOVE_JOB,
   "reuse-agent": forAddress(reuseAgent),
   status,
   "stop-service": stopService,
-  "stop-task": stopTask,
   "tell-status": tellStatus,
 };
-
-export const COMMANDS: Commands = withFormatGuard(ENTRY_POINTS);

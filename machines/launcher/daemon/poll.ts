@@ -5,7 +5,7 @@ import type { Launcher } from "./part";
 /** A question that a master asks the others regularly, and after each election. */
 export class Poll {
   /** When they have last answered, by `Clock.elapsed`, and under which leader. */
-  public answered?: { readonly at: number; readonly leader?: string };
+  private answered?: { readonly at: number; readonly leader?: string };
   private isAsking = false;
 
   constructor(private readonly launcher: Pick<Launcher, "host" | "view">) {}
@@ -13,6 +13,10 @@ export class Poll {
   /** Whether they have answered since the last election. */
   public get isCurrent(): boolean {
     return this.answered !== undefined && this.answered.leader === this.launcher.view.leader?.id;
+  }
+
+  public get hasAnswers(): boolean {
+    return this.answered !== undefined;
   }
 
   /** Asks in the background, if that is due. `ask` returns nothing if there is nobody to ask. */

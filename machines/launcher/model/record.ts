@@ -5,10 +5,14 @@ import type { Store } from "../../runtime/system/ports";
 export interface TaskRecord {
   /** The last decision, in words: `start`, `go`, or `wait` or `standby` and the reason. */
   readonly decision: string;
+  /** Whether it waits until an update has changed another replica. */
+  readonly isQueued?: boolean;
   /** The last state of the current try: one of Mesos, `NO_SECRET` or `BAD_VOLUME`. Empty before the first. */
   readonly state: string;
   /** The last states, each after its time, and below each its reason and message. */
   readonly history: readonly string[];
+  /** How many of its tries the program itself has ended, unlike a lost agent, a kill or a lack of room. */
+  readonly ownEnds?: number;
   /** The messages of `mesos-execute`, Mesos and the launcher in the last try. */
   readonly output: readonly string[];
   /** The same for the try before, until the last one has ended. */
@@ -60,3 +64,5 @@ export function withoutFailures(record: TaskRecord): TaskRecord {
   const policy = { crashes: undefined, pauseSec: undefined };
   return { ...record, ...policy, failures: 0, retryAt: 0, refusal: undefined, isGivenUp: false };
 }
+
+export const isOwnEnd = (state: string): boolean => state === "TASK_FAILED" || state === "TASK_FINISHED";

@@ -4,9 +4,9 @@
  */
 import { randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
+import { attempt } from "../../../lib/contracts/attempt";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import { FILE_PREFIX, type TaskInfo, type Variable } from "../../runtime/model/definition";
-import { attempt } from "../../runtime/model/errors";
 import { sha256 } from "../../runtime/model/sha256";
 import type { Store } from "../../runtime/system/ports";
 

@@ -3,7 +3,7 @@ import { WRONG_MACHINE } from "../../../lib/contracts/script-lines";
 import type { Periods } from "../../runtime/model/periods";
 import type { Update } from "../daemon/part";
 import { exceededLimit, parseLimitation } from "../model/memory";
-import type { TaskRecord } from "../model/record";
+import { isOwnEnd, type TaskRecord } from "../model/record";
 
 const KEPT_LINES = 40;
 
@@ -37,7 +37,8 @@ export function withState(
   details: string[] = [],
 ): TaskRecord {
   const lines = [`${Math.floor(now)} ${state}`, ...details.map((line) => `    ${line}`)];
-  return { ...record, state, history: [...record.history, ...lines].slice(-KEPT_LINES) };
+  const ownEnds = isOwnEnd(state) ? (record.ownEnds ?? 0) + 1 : record.ownEnds;
+  return { ...record, state, ownEnds, history: [...record.history, ...lines].slice(-KEPT_LINES) };
 }
 
 /** The fields of an update, in the words of `mesos-execute`, except that a memory limit is the one that the user has declared. */

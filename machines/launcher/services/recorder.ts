@@ -39,6 +39,10 @@ export class Recorder {
     if (decision !== "start" && decision !== "go") this.launcher.host.log(`${this.task.id}: ${decision}`);
   }
 
+  public setQueued(isQueued: boolean): void {
+    if (isQueued !== Boolean(this.record.isQueued)) this.set({ isQueued });
+  }
+
   public say(...lines: string[]): void {
     this.record = withLines(this.record, ...lines);
     for (const line of lines) this.launcher.host.log(`${this.task.id}: ${line}`);

@@ -48,6 +48,8 @@ export interface Ending {
 
 export interface Plan {
   readonly decisions: Map<Installed, Decision>;
+  /** The wanted definitions whose turn in an update has not come. */
+  readonly queued: Installed[];
   readonly endings: Ending[];
   /** Definitions that this host no longer needs. */
   readonly retired: Installed[];
@@ -91,7 +93,14 @@ function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: Re
 }
 
 function planReplicas(service: Service, tasks: readonly Task[], at: ReconcileContext): Plan {
-  const plan: Plan = { decisions: new Map(), endings: [], retired: [], isChanging: false, isUpdated: false };
+  const plan: Plan = {
+    decisions: new Map(),
+    queued: [],
+    endings: [],
+    retired: [],
+    isChanging: false,
+    isUpdated: false,
+  };
   if (service.isPaused) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
   const replicas = replicasOf(service, tasks);
   // These take no part in an update of this host.
@@ -214,6 +223,7 @@ function planReplica(replica: Replica, at: ReconcileContext, plan: Plan): void {
     return;
   }
   plan.decisions.set(definition, decide(definition, replica, at));
+  if (awaited !== undefined) plan.queued.push(definition);
   if (serving !== undefined || makesWay) plan.retired.push(...earlier);
   else for (const one of earlier) plan.decisions.set(one, decide(one, replica, at));
 }

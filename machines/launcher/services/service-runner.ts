@@ -186,6 +186,7 @@ export class ServiceRunner implements Part {
   /** Begins the tries that are due, and returns the seconds until the next one is. */
   private startTasks(plans: readonly Plan[], lacking: readonly PendingReplica[]): number {
     const goesFirst = precedenceOf(lacking);
+    const queued = new Set(plans.flatMap((plan) => plan.queued));
     const cramped: Installed[] = [];
     this.room.survey();
     let least = Infinity;
@@ -194,6 +195,7 @@ export class ServiceRunner implements Part {
       const slot = this.slots.get(definition.id);
       if (slot === undefined) continue;
       const decision = planned === "start" ? this.startOrWait(definition) : planned;
+      slot.recorder.setQueued(queued.has(definition));
       const seconds = slot.decide(decision, decision === "start" ? goesFirst(definition) : undefined);
       if (seconds > 0) least = Math.min(least, seconds);
       else if (this.starts.has(definition.replica)) continue;

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import { dirname } from "path";
 import { pipeline, type Readable, Writable } from "stream";
 import { createGunzip } from "zlib";
-import { attempt } from "../../runtime/model/errors";
+import { attempt } from "../../../lib/contracts/attempt";
 import { sendToMesos } from "../../runtime/system/mesos-http";
 import { nodeDisk } from "../../runtime/system/node-disk";
 import type { Host } from "../../runtime/system/ports";

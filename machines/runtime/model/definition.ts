@@ -1,13 +1,8 @@
 import { type Label, LABELS, type TaskInfo } from "../../../lib/contracts/definition-format";
-import { attempt } from "./errors";
 
+export { parsed as parseJson } from "../../../lib/contracts/attempt";
 export * from "../../../lib/contracts/lifecycle-format";
 export * from "../../../lib/contracts/definition-format";
-
-/** Undefined for a text that is missing or damaged. */
-export function parseJson<T>(text: string | undefined): T | undefined {
-  return text === undefined ? undefined : (attempt(() => JSON.parse(text) as T | null) ?? undefined);
-}
 
 export function labelIn(
   labels: readonly Partial<Label>[] | undefined,

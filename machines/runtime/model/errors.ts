@@ -1,14 +1,5 @@
 /** Calls that may fail for an expected reason. */
 
-/** The result of a step; undefined if it fails. */
-export function attempt<Result>(step: () => Result): Result | undefined {
-  try {
-    return step();
-  } catch {
-    return undefined;
-  }
-}
-
 /** The result of a call, or undefined after an error with one of these codes. */
 export function unless<Result>(codes: readonly string[], call: () => Result): Result | undefined {
   try {

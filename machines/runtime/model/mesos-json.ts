@@ -34,7 +34,6 @@ export interface AgentJson {
   readonly active: boolean;
   readonly deactivated?: boolean;
   readonly drain_info?: { readonly state: "DRAINING" | "DRAINED" };
-  readonly reregistered_time?: number;
   readonly resources?: Amounts;
   readonly used_resources?: Amounts;
 }

@@ -2,7 +2,7 @@ import { spawn } from "child_process";
 import { readdirSync, readFileSync } from "fs";
 import { constants } from "os";
 import { createInterface } from "readline";
-import { attempt } from "../model/errors";
+import { attempt } from "../../../lib/contracts/attempt";
 import type { Processes, RunOptions } from "./ports";
 
 function spawned(

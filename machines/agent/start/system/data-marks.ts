@@ -1,7 +1,7 @@
 /** Notes the state of a task's data before a new image first starts on it, and compares that before a rollback. */
 import * as fs from "fs";
+import { attempt } from "../../../../lib/contracts/attempt";
 import type { DataGuard, FilledMount } from "../../../../lib/contracts/fill-request";
-import { attempt } from "../../../runtime/model/errors";
 import { isDataFile, isDataFolder } from "../changed-data";
 import { md5 } from "./filling";
 import { run } from "./programs";

@@ -1,6 +1,7 @@
 /** Fills the empty volumes of a task from its image, as Docker does. It runs in the sandbox of a task of its own. */
 import * as fs from "fs";
 import { posix } from "path";
+import { attempt } from "../../../../lib/contracts/attempt";
 import {
   CHANGED_DATA,
   exitCodeOf,
@@ -8,7 +9,6 @@ import {
   type FillRequest,
   type MountProblem,
 } from "../../../../lib/contracts/fill-request";
-import { attempt } from "../../../runtime/model/errors";
 import { changeOf, forgetMark, markData } from "./data-marks";
 import { completeCopy, isUntouched, md5, moveUnlessThere } from "./filling";
 import { followImage } from "./followed-files";

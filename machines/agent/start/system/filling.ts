@@ -1,7 +1,7 @@
 /** Copies the files of an image into a folder of a volume, which other tasks may have mounted, and may write to. */
 import type * as crypto from "crypto";
 import * as fs from "fs";
-import { attempt } from "../../../runtime/model/errors";
+import { attempt } from "../../../../lib/contracts/attempt";
 import { run } from "./programs";
 import { Place } from "./root";
 

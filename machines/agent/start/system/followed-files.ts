@@ -8,8 +8,8 @@
  */
 import * as fs from "fs";
 import { posix } from "path";
+import { attempt } from "../../../../lib/contracts/attempt";
 import { mainFileOf, marksDatabase } from "../../../../lib/contracts/databases";
-import { attempt } from "../../../runtime/model/errors";
 import { run, say } from "./programs";
 import {
   bytes,

@@ -1,8 +1,8 @@
 /** Keeps the folders that an image declares as `VOLUME`. */
 import * as fs from "fs";
 import { posix } from "path";
+import { attempt } from "../../../../lib/contracts/attempt";
 import type { ContainerStart, VolumeMount } from "../../../../lib/contracts/container-spec";
-import { attempt } from "../../../runtime/model/errors";
 import { type ImageVolumePlan, planImageVolumes, type Site } from "../image-volumes";
 import { copyInto, md5 } from "./filling";
 import { lock, run, say } from "./programs";

@@ -1,8 +1,8 @@
 /** Gives a container its host name and its `/etc/hosts`. */
 import * as fs from "fs";
 import { hostname } from "os";
+import { attempt } from "../../../../lib/contracts/attempt";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
-import { attempt } from "../../../runtime/model/errors";
 import { parseTaskId } from "../../../runtime/model/ids";
 import { parseSettings } from "../../../runtime/model/settings";
 import { NAMES_FOLDER } from "../../names/paths";

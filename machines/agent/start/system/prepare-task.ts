@@ -2,10 +2,10 @@
 import * as fs from "fs";
 import { hostname } from "os";
 import { resolve } from "path";
+import { attempt } from "../../../../lib/contracts/attempt";
 import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
 import { DIGEST_FILE, IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
-import { attempt } from "../../../runtime/model/errors";
 import { type Image, imageOf, Misfit } from "../image";
 import {
   type LaunchInfo,

@@ -1,6 +1,6 @@
 /** Files by paths that need not be UTF-8. Each character of a path here stands for one byte. */
 import * as fs from "fs";
-import { attempt } from "../../../runtime/model/errors";
+import { attempt, succeeds } from "../../../../lib/contracts/attempt";
 import { closing } from "../../../runtime/system/descriptors";
 
 const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = fs.constants;
@@ -27,7 +27,7 @@ export const rename = (from: string, to: string): void => fs.renameSync(bytes(fr
 /** Removes a file or an empty folder, if it can. */
 export function remove(path: string): boolean {
   const removal = lstat(path)?.isDirectory() ? fs.rmdirSync : fs.unlinkSync;
-  return attempt(() => (removal(bytes(path)), true)) ?? false;
+  return succeeds(() => removal(bytes(path)));
 }
 
 /** Follows no link at the end of the path, and waits for no pipe. */

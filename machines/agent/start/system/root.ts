@@ -1,6 +1,6 @@
 /** Finds and opens paths in an image or a volume, whose links must never lead out of it. */
 import * as fs from "fs";
-import { attempt } from "../../../runtime/model/errors";
+import { attempt } from "../../../../lib/contracts/attempt";
 import { O_PATH } from "../../../runtime/system/descriptors";
 import type { Files } from "../program";
 

@@ -10,7 +10,8 @@ import { removeJob } from "../jobs/remove-job";
 import { namesOwnedBy, type Owner, readClaims } from "../owners";
 import { endOutgoing } from "../services/outgoing";
 import { release } from "../services/release-service";
-import { removeImageStore, runInstalled } from "./programs";
+import { logStopped, stopTasks } from "../services/stop-task";
+import { removeImageStore } from "./programs";
 import { installLock, removeUnits } from "./units";
 
 export const uninstallLauncher: Handler<"uninstall-launcher"> = {
@@ -42,14 +43,17 @@ async function stopOwn(context: Context, owner: Owner, declared: readonly string
 
 async function stop(context: Context, names: readonly string[]): Promise<void> {
   for (const job of jobNames(context).filter((name) => names.includes(name))) await removeJob(context, job);
-  const services = readServices(context);
-  const tasks = names.flatMap((name) => services.get(name)?.installed ?? []).map(({ id }) => id);
-  if (tasks.length === 0) return;
-  await runInstalled(context, "stop-task", ...tasks);
+  const services = [...readServices(context).values()].filter(({ name }) => names.includes(name));
+  if (services.length === 0) return;
+  for (const service of services) {
+    const tasks = service.installed.map(({ id }) => id);
+    await stopTasks(context, service, tasks);
+    logStopped(context, tasks);
+  }
   // That ends them only on the host that leads, which may be a new one without these definitions.
   const left = await awaitAllGone(
     context,
-    names.filter((name) => services.has(name)),
+    services.map(({ name }) => name),
   );
   if (left === undefined) context.log("no leading master answers, so tasks may still run");
   for (const { service, framework } of left ?? []) context.log(stillRuns(service, [framework]));

@@ -3,7 +3,7 @@ import { labelOf } from "../../../runtime/model/definition";
 import type { Task } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import type { Wanted } from "../../model/declared";
-import type { TaskRecord } from "../../model/record";
+import { isOwnEnd, type TaskRecord } from "../../model/record";
 import { readPrevious } from "../services/previous";
 
 /** Failed starts in a row. With the pauses between them, they take about 70 seconds. */
@@ -15,20 +15,17 @@ const LEAST_SEC = 60;
 /** The default of `startTimeoutSec`. A longer limit announces a slow start, such as the import of a dump, so the rest is granted too. */
 const USUAL_LIMIT_SEC = 600;
 
-/** Ends that the version itself causes, unlike a lost agent, a kill or a lack of room. */
-const OWN_END = /^(?:\d+ )?TASK_(?:FAILED|FINISHED)$/;
-
 /** Whether a replica has had its chance, after `waitedSec` of its time limit. */
 export function keepsCrashing(
-  { state, failures, history }: TaskRecord,
+  { state, failures, ownEnds = 0 }: TaskRecord,
   waitedSec: number,
   limitSec: number,
 ): boolean {
   return (
     waitedSec >= LEAST_SEC + Math.max(limitSec - USUAL_LIMIT_SEC, 0) &&
     failures >= CRASHES &&
-    OWN_END.test(state) &&
-    history.filter((line) => OWN_END.test(line)).length >= CRASHES
+    isOwnEnd(state) &&
+    ownEnds >= CRASHES
   );
 }
 

@@ -45,9 +45,7 @@ export async function reportOn(
           ...part("what is free on the agents:", freeLines(view)),
           ...hintsOnRoom(view, replica, readDefinition(host, id)?.resources ?? []),
         ]),
-    ...(/^wait .*its volumes/.test(record.decision)
-      ? [record.decision.replace("wait", `${replica} waits:`)]
-      : []),
+    ...(record.decision.startsWith("wait ") ? [record.decision.replace("wait", `${replica} waits:`)] : []),
     ...(dropped.length > 0 ? part(`connections of ${service} that were dropped:`, dropped) : []),
   ];
   const lines = [

@@ -227,8 +227,7 @@ class Wait {
   ): Map<string, Standing> {
     const marked = new Map(lacks);
     for (const { id, replica } of lacking.filter((one) => lacks.get(one.replica)?.state === "absent"))
-      if (/^wait .* must be updated first$/.test(readRecord(this.context, id).decision))
-        marked.set(replica, QUEUED);
+      if (readRecord(this.context, id).isQueued) marked.set(replica, QUEUED);
     return marked;
   }
 

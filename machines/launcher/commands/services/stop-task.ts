@@ -1,27 +1,12 @@
-import { fillId, parseTaskId } from "../../../runtime/model/ids";
-import { groupBy, type Task } from "../../../runtime/model/view";
+import { fillId } from "../../../runtime/model/ids";
+import type { Task } from "../../../runtime/model/view";
 import { completionFile } from "../../model/completion";
-import { leads, readService, type Service } from "../../model/declared";
+import { leads, type Service } from "../../model/declared";
 import { recordFile } from "../../model/record";
 import { leaveRoutes } from "../../routes/leaving";
-import { type Command, type Context, requireName } from "../command";
+import type { Context } from "../command";
 import { endIfLeading } from "../ending";
 import { definitionFile } from "./service-files";
-
-/**
- * Removes the files of tasks, and ends them if this host leads. Succeeds if they are gone already. It takes no lock.
- */
-export const stopTask: Command = {
-  usage: "TASK...",
-  accepts: (args) => args.length >= 1,
-  async run(context, args) {
-    const tasks = args.map((task) => requireName(task));
-    for (const [name, own] of groupBy(tasks, (task) => parseTaskId(task)?.service ?? task)) {
-      await stopTasks(context, readService(context, name), own);
-      logStopped(context, own);
-    }
-  },
-};
 
 export function logStopped(context: Context, tasks: readonly string[]): void {
   for (const task of tasks) context.log(`${task} is stopped`, "routine");
