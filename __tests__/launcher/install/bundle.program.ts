@@ -48,6 +48,7 @@ describe("the launcher's bundle", () => {
   it.each([
     ["machines/launcher/main.ts", "process.title = 'changed';"],
     ["machines/agent/main.ts", "process.title = 'changed';"],
+    ["machines/runtime/model/errors.ts", "process.title = 'changed';"],
     ["client/cluster/steps/main.ts", "process.title = 'changed';"],
     [FORMAT, "Object.freeze(LABELS);"],
     ["lib/mesos/launcher/lib/count-failures", "# changed"],
@@ -60,7 +61,7 @@ describe("the launcher's bundle", () => {
 
   it("refuses an import whose changes it would miss", async () => {
     clone.write("lib/other.ts", "process.title = 'other';\n");
-    appendFileSync(clone.path("machines/launcher/main.ts"), 'import "../lib/other";\n');
+    appendFileSync(clone.path("machines/launcher/main.ts"), 'import "../../lib/other";\n');
 
     await expect(build()).rejects.toThrow(/the launcher must import only from .*, got lib\/other.ts/);
   });
