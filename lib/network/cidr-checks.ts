@@ -1,10 +1,9 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../errors";
 import { validateKind } from "../private/property-kinds";
 import { parseNetwork } from "../contracts/ipv4";
 import { isIpv6Cidr } from "./ipv6";
-import { shown, validateCount, validateKnownList } from "../private/value-checks";
+import { invalid, validateCount, validateKnownList } from "../private/value-checks";
 
 const MOST_NETWORKS = 1000;
 
@@ -16,10 +15,7 @@ export function validateCidrs(scope: Construct, property: string, cidrs: string[
   if (Token.isUnresolved(cidrs)) return;
   for (const cidr of cidrs) {
     if (!Token.isUnresolved(cidr) && parseNetwork(cidr) === undefined) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must hold networks like "203.0.113.7/32", got ${shown(cidr)}`,
-      );
+      throw invalid(scope, property, 'hold networks like "203.0.113.7/32"', cidr);
     }
   }
 }
@@ -39,10 +35,8 @@ export function validateNetworks(
     if (!allowsIpv6 || Token.isUnresolved(cidr) || !cidr.includes(":"))
       validateCidrs(scope, property, [cidr]);
     else if (!isIpv6Cidr(cidr)) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must hold networks like "2001:db8:1::/48", got ${shown(cidr)}; for one address, end it with /128`,
-      );
+      const fix = "for one address, end it with /128";
+      throw invalid(scope, property, 'hold networks like "2001:db8:1::/48"', cidr, fix);
     }
   }
 }

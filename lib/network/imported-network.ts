@@ -6,7 +6,7 @@ import { refuseUnknownProperties } from "../private/unknown-properties";
 import { addressAt, Cidr, cidrContains, parseNetwork } from "../contracts/ipv4";
 import { CidrAllocator } from "./cidr-allocator";
 import type { INetwork } from "./i-network";
-import { shown, validateIdentifier, validateKnownList } from "../private/value-checks";
+import { invalid, validateIdentifier, validateKnownList } from "../private/value-checks";
 
 /** Attributes of an existing VPC, for `Network.fromAttributes`. */
 export interface NetworkAttributes {
@@ -168,11 +168,9 @@ function reservedRange(
   if (!ranges.some((range) => cidrContains(range, reserved))) {
     const others =
       secondaryCidrs === undefined ? "" : ` or 'secondaryCidrs' ${JSON.stringify(secondaryCidrs)}`;
-    throw new ValidationError(
-      scope,
-      `'reservedCidr' must lie inside 'vpcCidr' ${JSON.stringify(vpcCidr)}${others}, got ${shown(reservedCidr)}; ` +
-        "if the VPC has more ranges, add them to 'secondaryCidrs'",
-    );
+    const rule = `lie inside 'vpcCidr' ${JSON.stringify(vpcCidr)}${others}`;
+    const fix = "if the VPC has more ranges, add them to 'secondaryCidrs'";
+    throw invalid(scope, "reservedCidr", rule, reservedCidr, fix);
   }
   return reserved;
 }
@@ -187,20 +185,15 @@ function validateMasterAddresses(
     const address = Token.isUnresolved(text) ? undefined : parseNetwork(`${text}/32`);
     const isInside = address !== undefined && ranges.some((range) => cidrContains(range, address));
     if (isInside && masterAddresses.indexOf(text) === index) continue;
-    throw new ValidationError(
-      scope,
-      `'masterAddresses' must hold different literal addresses of the VPC, like "${addressAt(ranges[0] as Cidr, 10)}", got ${shown(text)}`,
-    );
+    const rule = `hold different literal addresses of the VPC, like "${addressAt(ranges[0] as Cidr, 10)}"`;
+    throw invalid(scope, "masterAddresses", rule, text);
   }
 }
 
 function literalCidr(scope: Construct, property: string, text: string): Cidr {
   const cidr = parseNetwork(text);
   if (cidr !== undefined) return cidr;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be a literal network like "10.0.0.0/16", got ${shown(text)}`,
-  );
+  throw invalid(scope, property, 'be a literal network like "10.0.0.0/16"', text);
 }
 
 /** Not even its entries may be tokens, so the advice of `validateKnownList` would be wrong. */

@@ -22,7 +22,7 @@ import { plural } from "../contracts/plural";
 import { refuseUnknownProperties } from "../private/unknown-properties";
 import { refuseHcl } from "../private/refuse-hcl";
 import {
-  shown,
+  invalid,
   validateIdentifier,
   validateKnown,
   validateLiteral,
@@ -283,7 +283,7 @@ function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
   validateKnown(scope, "cidr", text, 'the range itself, like "10.0.0.0/16"');
   const cidr = parseNetwork(text);
   if (cidr === undefined) {
-    throw new ValidationError(scope, `'cidr' must be a network like "10.0.0.0/16", got ${shown(text)}`);
+    throw invalid(scope, "cidr", 'be a network like "10.0.0.0/16"', text);
   }
   const longest = longestPrefix(zones);
   if (cidr.prefix < 16 || cidr.prefix > longest) {
@@ -291,7 +291,7 @@ function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
       cidr.prefix < 16
         ? "no larger than a /16, the largest AWS takes"
         : `at most a /${longest} to hold the subnets of ${plural(zones, "zone")}`;
-    throw new ValidationError(scope, `'cidr' must be ${rule}, got ${shown(text)}`);
+    throw invalid(scope, "cidr", `be ${rule}`, text);
   }
   return cidr;
 }

@@ -1,6 +1,5 @@
 import type { IConstruct } from "constructs";
-import { ValidationError } from "../errors";
-import { shown, validateKnown } from "./value-checks";
+import { invalid, validateKnown } from "./value-checks";
 
 /** Maximum length of a name: the name prefix of a role in AWS has at most 38 characters, and the library appends up to 6. */
 const MAX_LENGTH = 32;
@@ -14,11 +13,8 @@ export function isOwnerName(name: string): boolean {
 
 /** Refuses a name that cannot be the prefix of every AWS name and tag. */
 export function validateOwnerName(scope: IConstruct, property: string, name: string): void {
-  const refuse = (rule: string) =>
-    new ValidationError(scope, `'${property}' must ${rule}, got ${shown(name)}`);
   validateKnown(scope, property, name);
-  if (name.length > MAX_LENGTH) throw refuse(`have at most ${MAX_LENGTH} characters`);
-  if (!NAME.test(name)) {
-    throw refuse("be lower-case letters, digits and hyphens, begin with a letter and not end in a hyphen");
-  }
+  if (name.length > MAX_LENGTH) throw invalid(scope, property, `have at most ${MAX_LENGTH} characters`, name);
+  const rule = "be lower-case letters, digits and hyphens, begin with a letter and not end in a hyphen";
+  if (!NAME.test(name)) throw invalid(scope, property, rule, name);
 }

@@ -1,6 +1,7 @@
 import { Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
+import { invalid, validateKnown } from "./value-checks";
 
 const KINDS = {
   text: { words: "a string", is: (value: unknown) => typeof value === "string" },
@@ -77,10 +78,7 @@ export function refuseUnknown(
 ): void {
   const unknown = Object.keys(value).find((key) => !known.includes(key));
   if (unknown === undefined) return;
-  throw new ValidationError(
-    scope,
-    `'${name}' must have only the properties ${known.join(", ")}, got ${JSON.stringify(unknown)}`,
-  );
+  throw invalid(scope, name, `have only the properties ${known.join(", ")}`, unknown);
 }
 
 /** A text instead of an object is left out, as it may be a secret: `PASSWORD=…` for an object of variables. */
@@ -99,4 +97,10 @@ function isObject(value: unknown): boolean {
 function isListOf(isEntry: (value: unknown) => boolean): (value: unknown) => boolean {
   return (value) =>
     Array.isArray(value) && value.every((entry) => isEntry(entry) || Token.isUnresolved(entry));
+}
+
+/** Refuses anything but a text that is known at synth. */
+export function validateKnownText(scope: IConstruct, name: string, text: unknown, isRequired = false): void {
+  validateKind(scope, name, text, { kind: "text", isRequired });
+  validateKnown(scope, name, text);
 }

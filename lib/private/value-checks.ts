@@ -9,6 +9,16 @@ export function shown(value: unknown): string {
 }
 
 /**
+ * The error for a value that breaks a rule, in the form that all such errors have.
+ *
+ * @param rule follows "must"
+ */
+export function invalid(scope: IConstruct, property: string, rule: string, value: unknown, fix?: string) {
+  const advice = fix === undefined ? "" : `; ${fix}`;
+  return new ValidationError(scope, `'${property}' must ${rule}, got ${shown(value)}${advice}`);
+}
+
+/**
  * Refuses a text that does not have a form. It may be missing, or a token.
  *
  * @param rule follows "must be"
@@ -34,10 +44,7 @@ export function validateLiteral(
   fix?: string,
 ): void {
   if (text === undefined || (!Token.isUnresolved(text) && form.test(text))) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be ${rule}, got ${shown(text)}${fix ? `; ${fix}` : ""}`,
-  );
+  throw invalid(scope, property, `be ${rule}`, text, fix);
 }
 
 /** Refuses a text that cannot be the name or id of a resource in AWS; Terraform could read it as an expression. */
@@ -48,8 +55,7 @@ export function validateIdentifier(scope: IConstruct, property: string, id: stri
 
 /** Refuses anything but a boolean, such as the text "false", which would count as true. */
 export function validateFlag(scope: IConstruct, property: string, value: unknown): void {
-  if (typeof value !== "boolean")
-    throw new ValidationError(scope, `'${property}' must be true or false, got ${shown(value)}`);
+  if (typeof value !== "boolean") throw invalid(scope, property, "be true or false", value);
 }
 
 /** Refuses a token. The message tells the user to give `instead`. */
@@ -59,15 +65,15 @@ export function validateKnown(
   value: unknown,
   instead = "the string itself",
 ): void {
-  if (!Token.isUnresolved(value)) return;
-  throw new ValidationError(scope, `'${property}' must be known at synth, got a token; give ${instead}`);
+  if (Token.isUnresolved(value))
+    throw invalid(scope, property, "be known at synth", value, `give ${instead}`);
 }
 
 /** Refuses a list that is a token as a whole; its entries may be tokens. */
 export function validateKnownList(scope: IConstruct, property: string, list: unknown): void {
   if (!Token.isUnresolved(list)) return;
   const fix = "give the list itself, its entries may be tokens";
-  throw new ValidationError(scope, `'${property}' must be a list known at synth, got a token; ${fix}`);
+  throw invalid(scope, property, "be a list known at synth", list, fix);
 }
 
 /** Refuses a number that only Terraform knows, because anything computed from it at synth would be wrong. */

@@ -4,7 +4,7 @@ import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
 import { refuseUnknownProperties } from "../private/unknown-properties";
-import { shown, validateWholeNumber } from "../private/value-checks";
+import { invalid, shown, validateWholeNumber } from "../private/value-checks";
 
 /** Properties for `WeaveNetwork`. */
 export interface WeaveNetworkProps {
@@ -101,10 +101,7 @@ export class WeaveNetwork extends Construct {
 function validateRange(scope: Construct, range: string): void {
   const cidr = Token.isUnresolved(range) ? undefined : parseNetwork(range);
   if (cidr === undefined || cidr.prefix > 24) {
-    throw new ValidationError(
-      scope,
-      `'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got ${shown(range)}`,
-    );
+    throw invalid(scope, "ipRange", 'be a literal network of at least a /24, like "10.32.0.0/12"', range);
   }
   if (cidrsOverlap(cidr, parseNetwork(ADDRESS_RANGE) as Cidr)) {
     Annotations.of(scope).addWarning(

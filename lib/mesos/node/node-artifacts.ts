@@ -8,7 +8,7 @@ import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-ru
 import type { ArtifactSource } from "../../machine/artifact-source";
 import { type ArtifactName, ARTIFACTS, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
 import type { MachineFile } from "../../machine/cloud-config";
-import { shown } from "../../private/value-checks";
+import { invalid } from "../../private/value-checks";
 
 /** Sources from which machines install their components. Several sources of one component are tried in order. */
 export interface NodeArtifacts {
@@ -49,7 +49,13 @@ export function artifactsFile(
   given: NodeArtifacts,
   { mirror, awaitsUpload }: { readonly mirror?: string; readonly awaitsUpload?: boolean } = {},
 ): MachineFile {
-  if (mirror !== undefined) validateMirror(scope, mirror);
+  if (mirror !== undefined && (Token.isUnresolved(mirror) || !isAddress(mirror)))
+    throw invalid(
+      scope,
+      "artifactMirror",
+      'be a literal URL like "https://mirror.example.com/files"',
+      mirror,
+    );
   refuseUnneeded(scope, given);
   const names = Object.keys(ARTIFACTS) as ArtifactName[];
   const inLab = (scope.node.tryGetContext(LAB_ARTIFACTS) ?? {}) as Partial<
@@ -124,15 +130,6 @@ function refuseUnneeded(scope: Construct, given: NodeArtifacts): void {
     throw new ValidationError(
       scope,
       `'artifacts' must name only programs that machines install, got "${name}"; delete it, as they do not need ${program}`,
-    );
-  }
-}
-
-function validateMirror(scope: Construct, mirror: string): void {
-  if (Token.isUnresolved(mirror) || !isAddress(mirror)) {
-    throw new ValidationError(
-      scope,
-      `'artifactMirror' must be a literal URL like "https://mirror.example.com/files", got ${shown(mirror)}`,
     );
   }
 }

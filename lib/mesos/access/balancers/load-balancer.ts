@@ -11,7 +11,6 @@ import { validateCidrs } from "../../../network/cidr-checks";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateKind } from "../../../private/property-kinds";
-import { tags } from "../../../private/tags";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
 import { validateOpenPort } from "../firewall/firewall";
@@ -100,7 +99,7 @@ export class LoadBalancer extends Construct {
   public readonly url: string;
   /** DNS name that AWS gives the load balancer. */
   public readonly dnsName: string;
-  private readonly owner: string;
+  private readonly parts: BalancerParts;
 
   constructor(
     scope: Construct,
@@ -113,14 +112,16 @@ export class LoadBalancer extends Construct {
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
     const { cluster, port, accessLogBucket, internetFacing = true } = props;
-    this.owner = cluster.clusterName;
     cluster._launcher.servedPorts.add(port);
     if (leadsToRouters(props)) {
       const { vpcCidr, secondaryCidrs = [] } = cluster.network;
       const isPlain = props.certificateArn === undefined;
       cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
     }
-    const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
+    const parts = (this.parts = new BalancerParts(this, cluster, {
+      name: "balancer",
+      title: "load balancer",
+    }));
     const tls = props.certificateArn !== undefined;
     parts.allowFromCidrs("Http", 80, props.cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
     if (tls) parts.allowFromCidrs("Https", 443, props.cidrs, "HTTPS");
@@ -148,7 +149,7 @@ export class LoadBalancer extends Construct {
       protocol: "HTTP",
       targetType: "instance",
       healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.props) ? ROUTER_HEALTH_PATH : "/")),
-      tags: tags(this.owner, "balancer"),
+      tags: this.parts.tags(),
       // A changed port replaces the group, and the old one is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
     });
@@ -176,7 +177,7 @@ export class LoadBalancer extends Construct {
       port: 80,
       protocol: "HTTP",
       defaultAction: certificateArn === undefined ? forward : redirect,
-      tags: tags(this.owner, "balancer-80"),
+      tags: this.parts.tags(80),
     });
     if (certificateArn === undefined) return;
     new AwsListener(this, "Https", {
@@ -186,7 +187,7 @@ export class LoadBalancer extends Construct {
       sslPolicy: TLS_POLICY,
       certificateArn,
       defaultAction: forward,
-      tags: tags(this.owner, "balancer-443"),
+      tags: this.parts.tags(443),
     });
   }
 

@@ -7,7 +7,13 @@ import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { PORT_RULES } from "../../../contracts/ports";
 import { INTERNET_PORTS, validateDescription } from "./firewall";
 import { OutboundProtocol, type OutboundRule } from "./outbound-rule";
-import { shown, validateForm, validateKnownList, validateWholeNumber } from "../../../private/value-checks";
+import {
+  invalid,
+  shown,
+  validateForm,
+  validateKnownList,
+  validateWholeNumber,
+} from "../../../private/value-checks";
 
 const KINDS = {
   port: "number",
@@ -71,10 +77,7 @@ function validateTraffic(scope: Construct, name: string, { port, lastPort, proto
     validateWholeNumber(scope, `${name}.lastPort`, lastPort, [isKnown ? port : 1, 65535]);
   }
   if (protocol !== undefined && !Object.values(OutboundProtocol).includes(protocol)) {
-    throw new ValidationError(
-      scope,
-      `'${name}.protocol' must be OutboundProtocol.TCP or OutboundProtocol.UDP, got ${shown(protocol)}`,
-    );
+    throw invalid(scope, `${name}.protocol`, "be OutboundProtocol.TCP or OutboundProtocol.UDP", protocol);
   }
 }
 

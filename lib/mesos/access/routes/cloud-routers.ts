@@ -1,12 +1,12 @@
 import { dependable, Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
 import type { Firewall } from "../firewall/firewall";
 import { countForEach } from "../firewall/inbound-rules";
 import { DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { Routers } from "./routers";
 import { isWebPort } from "../../workloads/task-properties/published-port";
 import { warnAtSynth } from "../../../private/synth-output";
+import { invalid } from "../../../private/value-checks";
 
 /**
  * Opens the ports of the routers on AWS: to their networks unless a load balancer is added, and port 80 to the masters, which ask each
@@ -18,10 +18,8 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
   if (routers.options === undefined) return;
   const { cidrs, sharedAddress } = routers.options;
   if (sharedAddress !== undefined) {
-    throw new ValidationError(
-      cluster,
-      `'router.sharedAddress' must not be given on AWS, got ${JSON.stringify(sharedAddress)}; add a NetworkLoadBalancer`,
-    );
+    const fix = "add a NetworkLoadBalancer";
+    throw invalid(cluster, "router.sharedAddress", "not be given on AWS", sharedAddress, fix);
   }
   const [{ port: http }] = ROUTER_PORTS;
   const [{ masters, agents }, why] = [firewall.groupIds, "masters ask the routers"];

@@ -8,6 +8,7 @@ import { validateSecret } from "../../../private/secret-check";
 import type { RouterOptions } from "../../node/router-options";
 import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
 import { dnsProviderProblem } from "./dns-providers";
+import { invalid } from "../../../private/value-checks";
 
 const VERSION = { form: /^[\w.-]{1,64}$/, rule: "at most 64 letters, digits and ._-" };
 
@@ -41,7 +42,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
     validateKind(scope, `router.${name}`, text, { kind: "text" });
     if (text === undefined || Token.isUnresolved(text)) continue;
     if (form.test(text) && (name !== "sharedAddress" || parseNetwork(`${text}/32`) !== undefined)) continue;
-    throw new ValidationError(scope, `'router.${name}' must be ${rule}, got ${JSON.stringify(text)}`);
+    throw invalid(scope, `router.${name}`, `be ${rule}`, text);
   }
   validateDnsEnvironment(scope, router);
   const problem = dnsProviderProblem(router);
@@ -59,10 +60,7 @@ function validateDnsEnvironment(scope: Construct, { dnsEnvironment, dnsProvider 
   // A shell reads them.
   const wrong = Object.keys(dnsEnvironment).find((name) => !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name));
   if (wrong !== undefined)
-    throw new ValidationError(
-      scope,
-      `'${property}' must have names of letters, digits and underscores, got ${JSON.stringify(wrong)}`,
-    );
+    throw invalid(scope, property, "have names of letters, digits and underscores", wrong);
   for (const [name, value] of Object.entries(dnsEnvironment)) {
     if (/(?:TOKEN|SECRET|KEY|PASSWORD)$/.test(name)) validateSecret(scope, `${property}.${name}`, value);
     validateKind(scope, `${property}.${name}`, value, { kind: "text", isRequired: true });

@@ -9,7 +9,7 @@ import { validateAgentResources, validateInstanceType } from "../common/agent-si
 import type { MesosClusterProps } from "./cluster-props";
 import { validateRootDisk } from "./node-group";
 import {
-  shown,
+  invalid,
   validateForm,
   validateIdentifier,
   validateKnownNumber,
@@ -109,10 +109,8 @@ function validateRoles(scope: Construct, props: MesosClusterProps): void {
     );
   }
   if (mastersRunTasks || masterResources === undefined) return;
-  throw new ValidationError(
-    scope,
-    `'masterResources' must be left out unless masters run tasks, got ${shown(masterResources)}; set 'mastersRunTasks'`,
-  );
+  const fix = "set 'mastersRunTasks'";
+  throw invalid(scope, "masterResources", "be left out unless masters run tasks", masterResources, fix);
 }
 
 /**
@@ -122,11 +120,8 @@ function validateRoles(scope: Construct, props: MesosClusterProps): void {
  */
 function validateGroupNames(scope: Construct, clusterName: string): void {
   if (!`${clusterName}-`.startsWith("sg-")) return;
-  throw new ValidationError(
-    scope,
-    `'clusterName' must not begin with "sg-", got ${shown(clusterName)}; ` +
-      "AWS refuses security groups with such names, so put another word first",
-  );
+  const fix = "AWS refuses security groups with such names, so put another word first";
+  throw invalid(scope, "clusterName", 'not begin with "sg-"', clusterName, fix);
 }
 
 function validateSubnets(scope: Construct, network: INetwork, isPublic: boolean): void {

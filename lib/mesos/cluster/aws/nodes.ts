@@ -13,7 +13,7 @@ import type { Role } from "../../../contracts/ports";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { CloudAgent } from "../../workloads/volumes/cloud-volume-plan";
 import { Agents, type AgentsProps } from "./agents";
-import { agentSubnets, groupScope, type NodeGroupProps } from "./node-group";
+import { agentSubnets, groupScope } from "./node-group";
 import type { ClusterPlan } from "./cluster-plan";
 import type { MesosClusterProps } from "./cluster-props";
 import { NodeInstanceProfile } from "./instance-profile";
@@ -33,12 +33,12 @@ export interface NodesProps {
 }
 
 /** Properties in which the kinds of agents differ. */
-export type AgentKindProps = Pick<
+export interface AgentKindProps extends Pick<
   AgentsProps,
   "instanceType" | "count" | "group" | "spot" | "subnetIds" | "rootDiskGiB"
-> & {
+> {
   readonly resources: MachineSize;
-};
+}
 
 /** Properties of a group that AWS scales, in which it differs from other agents. */
 export type ScalingKindProps = Pick<
@@ -175,10 +175,7 @@ export class Nodes {
     return [this.groupRoles.get(group) ?? (this.agentRoleArns[0] as string)];
   }
 
-  private sharedProps(): Omit<
-    NodeGroupProps,
-    "securityGroupId" | "instanceType" | "volumeGiB" | "typeRefusal"
-  > {
+  private sharedProps() {
     const { plan, options, dependsOn } = this.props;
     return {
       owner: options.clusterName,
@@ -200,17 +197,13 @@ export class Nodes {
     const settings = runTasks
       ? this.agentSettings(mesosResources(masterResources))
       : nodeSettings(options.clusterName, plan);
+    const isDefault = options.masterType === undefined;
     return new Masters(this.cluster, "Masters", {
       ...shared,
       securityGroupId: securityGroupIds.masters,
       agentGroupId: runTasks ? securityGroupIds.agents : undefined,
       instanceType: type,
-      typeRefusal: refusalOfMasters(
-        { path, type },
-        places.length,
-        options.masterType === undefined,
-        runTasks,
-      ),
+      typeRefusal: refusalOfMasters({ path, type }, places.length, isDefault, runTasks),
       volumeGiB: runTasks ? AGENT_VOLUME_GIB : MASTER_VOLUME_GIB,
       rootDiskGiB: options.masterRootDiskGiB ?? (runTasks ? options.rootDiskGiB : undefined),
       subnetCidrs,

@@ -84,8 +84,8 @@ export function validateNodeOptions(scope: Construct, options: NodeOptions): voi
 /** Directory of the nodes' own scripts. */
 const BIN = "/opt/cdktf-mesos/bin";
 
-/** Path on a machine to which its files are uploaded. */
-const NODE_FILES = `${UPLOADS}/node-files`;
+/** Paths on a machine to which its files and its secrets are uploaded. */
+const [NODE_FILES, JOIN_ENV] = [`${UPLOADS}/node-files`, `${UPLOADS}/join.env`];
 
 /** Number of agents that a new master asks for the network it joins. One answer is enough. */
 const ASKED_AGENTS = 10;
@@ -133,14 +133,9 @@ export class Join extends Construct {
       fetchedFor &&
       new TerraformLocal(record, "Fetched", `\${sensitive(${fetchedFor(dependable(record))})}`).asString;
     const changed = changedSecret(record, clusterName, fetchedFor);
-    const generated = generatedSecret(
-      record,
-      privateKey,
-      { ...options, clusterName, keyText: ofKey },
-      props.oldest,
-      fetchedFor,
-    );
-    this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed, fetched, generated });
+    const source = { ...options, clusterName, keyText: ofKey };
+    const generated = generatedSecret(record, privateKey, source, props.oldest, fetchedFor);
+    this.secret = clusterSecret({ ...source, changed, fetched, generated });
     if (options.clusterSecret === undefined)
       this.keyChecksum = keyChecksum(record, clusterSecret({ clusterName, keyText: ofKey, fetched }));
     this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder, privateKey);
@@ -197,11 +192,7 @@ export class Join extends Construct {
   private uploads(roles: readonly NodeRole[]): NodeStep[] {
     const boot = awaitBoot(this.props.startTimeoutSec);
     // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
-    const secrets: NodeStep = {
-      type: "file",
-      content: this.handed(roles),
-      destination: `${UPLOADS}/join.env`,
-    };
+    const secrets: NodeStep = { type: "file", content: this.handed(roles), destination: JOIN_ENV };
     const source = this.props.files?.[roles.join(" ")];
     if (source !== undefined)
       return [{ type: "shared", before: boot, files: [{ source, destination: NODE_FILES }] }, secrets];
@@ -231,7 +222,7 @@ export class Join extends Construct {
           ...this.uploads(roles),
           remote(
             [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
-            `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
+            `sudo ${BIN}/join-node "$HOME/${JOIN_ENV}"`,
             `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
           ),
         ]),

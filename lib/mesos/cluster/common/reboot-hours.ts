@@ -1,7 +1,6 @@
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
 import { knownZone } from "../../workloads/jobs/schedule-checks";
-import { shown } from "../../../private/value-checks";
+import { invalid } from "../../../private/value-checks";
 
 const OFF = "off";
 
@@ -22,9 +21,7 @@ export const CLOUD_REBOOT_HOURS = "02:00-05:00";
  */
 export function planRebootHours(scope: Construct, hours: string = OFF): string | undefined {
   if (hours === OFF) return undefined;
-  const refuse = (rule: string, fix: string) => {
-    return new ValidationError(scope, `'rebootHours' must ${rule}, got ${shown(hours)}; ${fix}`);
-  };
+  const refuse = (rule: string, fix: string) => invalid(scope, "rebootHours", rule, hours, fix);
   const [, from, to, zone] = HOURS.exec(hours) ?? [];
   if (from === undefined || from === to) {
     throw refuse(

@@ -36,7 +36,7 @@ const WEAVE_RULES = ownRules("masters").filter(isWeave);
 const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
 
 /** The ports of tasks with `hostPorts`. */
-const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ")} }`;
+const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(rangeOf).join(", ")} }`;
 
 /** Ports at which tasks reach agents: Mesos, to register their executors, DNS, and metrics. */
 const FOR_TASKS = [
@@ -159,16 +159,17 @@ function isWeave({ id }: PortRule): boolean {
 }
 
 function match({ protocol, ports }: PortRule): string {
-  if (ports === undefined) return `meta l4proto ${protocol}`;
-  const [first, last] = ports;
-  return `${protocol} dport ${first === last ? first : `${first}-${last}`}`;
+  return ports ? `${protocol} dport ${rangeOf(ports)}` : `meta l4proto ${protocol}`;
 }
 
-function portOf({ protocol, ports: [first, last] = [0, 0] }: PortRule): string {
-  if (first === 0) return `protocol ${protocol} (ESP)`;
-  return `${protocol} ${first === last ? first : `${first}-${last}`}`;
+function portOf({ protocol, ports }: PortRule): string {
+  return ports ? `${protocol} ${rangeOf(ports)}` : `protocol ${protocol} (ESP)`;
 }
 
 function listed(cidrs: string[]): string {
   return Token.isUnresolved(cidrs) ? Fn.join(", ", cidrs) : cidrs.join(", ");
+}
+
+function rangeOf([first, last]: readonly [number, number]): string {
+  return first === last ? `${first}` : `${first}-${last}`;
 }

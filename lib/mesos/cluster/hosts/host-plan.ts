@@ -26,7 +26,7 @@ import {
 } from "../../ssh/ssh-access";
 import type { ClusterHost, PlannedHost } from "./cluster-host";
 import type { HostClusterProps } from "./host-cluster-props";
-import { shown, validateIdentifier } from "../../../private/value-checks";
+import { invalid, shown, validateIdentifier } from "../../../private/value-checks";
 import { type ClusterBasics } from "../../ssh/on-destroy";
 import { validateNodeOptions, START_TIMEOUT_SEC } from "../common/join";
 import { sha256 } from "../../../contracts/hash";
@@ -167,10 +167,7 @@ function isKnown(host: string): boolean {
 function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, weave: Cidr): void {
   for (const [property, hosts] of Object.entries({ masters, agents })) {
     if (Array.isArray(hosts) && hosts.every((one) => one?.host !== undefined)) continue;
-    throw new ValidationError(
-      scope,
-      `'${property}' must be a list like [{ host: "192.168.1.12" }], got ${shown(hosts)}`,
-    );
+    throw invalid(scope, property, 'be a list like [{ host: "192.168.1.12" }]', hosts);
   }
   if (![1, 3, 5].includes(masters.length)) {
     throw new ValidationError(
@@ -231,10 +228,8 @@ function validateSharedAddress(scope: Construct, { router, masters, agents }: Ho
     ![...masters, ...agents].some(({ host, address }) => [host, address].includes(shared))
   )
     return;
-  throw new ValidationError(
-    scope,
-    `'router.sharedAddress' must be an address that no host has, got ${shown(shared)}; choose a free one in the agents' network`,
-  );
+  const fix = "choose a free one in the agents' network";
+  throw invalid(scope, "router.sharedAddress", "be an address that no host has", shared, fix);
 }
 
 /** Weave connects its peers by IPv4. */
@@ -243,10 +238,7 @@ function validateAddress(scope: Construct, property: string, text: string): void
   if (Token.isUnresolved(text)) return;
   const isWrongAddress = /^[\d.]+$/.test(text) && parseNetwork(`${text}/32`) === undefined;
   if (isWrongAddress || text.includes(":")) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be an IPv4 address or a host name, without a port, got ${shown(text)}`,
-    );
+    throw invalid(scope, property, "be an IPv4 address or a host name, without a port", text);
   }
 }
 

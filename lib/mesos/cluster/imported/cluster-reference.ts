@@ -7,6 +7,7 @@ import type { SharedCluster } from "../../workloads/deployment/shared-cluster";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import type { ClusterReference } from "./imported-cluster";
 import type { ClusterReferenceOptions } from "./reference-options";
+import { invalid } from "../../../private/value-checks";
 
 /**
  * Refers to a cluster in another stack of the program, which is then deployed first.
@@ -27,10 +28,8 @@ export function referToCluster(
   }
   const [own, home] = [TerraformStack.of(scope), TerraformStack.of(cluster)];
   if (own === home) {
-    throw new ValidationError(
-      scope,
-      `'cluster' must be in another stack, got ${JSON.stringify(cluster.node.path)}; give it to your tasks directly`,
-    );
+    const fix = "give it to your tasks directly";
+    throw invalid(scope, "cluster", "be in another stack", cluster.node.path, fix);
   }
   own.addDependency(home);
   return { ...referenceTo(Launcher.of(cluster).shared, options), original: cluster };

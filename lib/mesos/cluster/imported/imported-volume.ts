@@ -5,7 +5,7 @@ import { validateKind } from "../../../private/property-kinds";
 import { ImportedCluster } from "./imported-cluster";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { type IVolume, PlacedVolume } from "../../workloads/volumes/volume";
-import { shown } from "../../../private/value-checks";
+import { invalid } from "../../../private/value-checks";
 
 /** Refers to volumes of other stacks. To create a volume, call `addVolume` of a cluster. */
 // eslint-disable-next-line @typescript-eslint/no-extraneous-class -- jsii has no functions outside classes
@@ -24,7 +24,10 @@ export class Volume {
         "'cluster' of Volume.fromId must be imported, got one of this stack; use the result of its addVolume",
       );
     }
-    const [name, host] = partsOf(cluster, volumeId);
+    validateKind(cluster, "volumeId", volumeId, { kind: "text", isRequired: true });
+    const [, name = "", host = ""] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
+    const rule = 'be that of a volume, like "notes-data@agent-1", and known at synth';
+    if (!isOwnerName(name)) throw invalid(cluster, "volumeId", rule, volumeId);
     const scope = cluster.node.tryFindChild("Volumes") ?? new Construct(cluster, "Volumes");
     const known = scope.node.tryFindChild(name) as IVolume | undefined;
     if (known === undefined) return new PlacedVolume(scope, name, cluster.clusterName, { cluster, host });
@@ -38,16 +41,4 @@ export class Volume {
   private constructor() {
     // there are no instances
   }
-}
-
-function partsOf(cluster: IMesosCluster, volumeId: string): [name: string, host: string] {
-  validateKind(cluster, "volumeId", volumeId, { kind: "text", isRequired: true });
-  const [, name, host] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
-  if (name === undefined || host === undefined || !isOwnerName(name)) {
-    throw new ValidationError(
-      cluster,
-      `'volumeId' must be that of a volume, like "notes-data@agent-1", and known at synth, got ${shown(volumeId)}`,
-    );
-  }
-  return [name, host];
 }

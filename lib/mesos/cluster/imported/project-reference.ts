@@ -14,6 +14,7 @@ import { fileReader, ProjectState, stateReader, workspaceOf } from "./project-st
 import type { ProjectReferenceOptions } from "./reference-options";
 import { copyOf, RehearsedStack } from "./rehearsed-stack";
 import { declaredCluster, type SynthesizedStack } from "./synthesized-project";
+import { invalid } from "../../../private/value-checks";
 
 /**
  * Refers to the cluster of another project.
@@ -56,10 +57,8 @@ function projectFolder(scope: Construct, folder: string): string {
     throw new ValidationError(scope, "'folder' must be known at synth, got a token");
   const own = originalProject(scope) ?? resolve();
   if (resolve(own, folder) !== own) return resolve(own, folder);
-  throw new ValidationError(
-    scope,
-    `'folder' must be another project, got ${JSON.stringify(folder)}; for a stack of this one, use MesosCluster.fromCluster`,
-  );
+  const fix = "for a stack of this one, use MesosCluster.fromCluster";
+  throw invalid(scope, "folder", "be another project", folder, fix);
 }
 
 /** The place of the cluster's state. A rehearsal never reads the real one: it deploys a copy of the stack. */

@@ -5,6 +5,7 @@ import type { Construct } from "constructs";
 import { isClusterOutput } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import type { SharedOutput } from "../../workloads/deployment/shared-cluster";
+import { invalid } from "../../../private/value-checks";
 
 /** A block in Terraform's JSON syntax. */
 export type Block = Readonly<Record<string, unknown>>;
@@ -105,5 +106,5 @@ function readJson<T>(file: string): T {
 }
 
 function refusal(scope: Construct, rule: string, project: string, fix: string): ValidationError {
-  return new ValidationError(scope, `'folder' must be ${rule}, got ${JSON.stringify(project)}; ${fix}`);
+  return invalid(scope, "folder", `be ${rule}`, project, fix);
 }

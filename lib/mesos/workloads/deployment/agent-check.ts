@@ -24,17 +24,13 @@ export class AgentCheck {
 
   /** Holds a resource back until the check has passed. */
   public hold(resource: TerraformResource): void {
-    if (this.launcher.isPlainMesos) return;
-    this.check ??= this.createCheck();
-    waitFor(resource, this.check);
-  }
-
-  private createCheck(): NullResource {
     const { launcher } = this;
-    return new NullResource(launcher, "AgentCheck", {
+    if (launcher.isPlainMesos) return;
+    this.check ??= new NullResource(launcher, "AgentCheck", {
       triggers: { needs: FORMAT_RESOURCE },
       dependsOn: launcher.files.upload(),
       provisioners: [localStep(launcher, "check-agents", onMasters(launcher))],
     });
+    waitFor(resource, this.check);
   }
 }

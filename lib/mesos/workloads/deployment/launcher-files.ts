@@ -38,17 +38,13 @@ export class LauncherFiles {
 
   /** Uploads the launcher to every master. Further calls return the same resources. */
   public upload(): NullResource[] {
-    this.resources ??= this.createFiles();
-    return this.resources;
-  }
-
-  private createFiles(): NullResource[] {
+    if (this.resources !== undefined) return this.resources;
     const { launcher, props } = this;
     const asset = scriptDirectory(launcher, "Files", launcherFolder());
     const removal = launcher.teardown.addLauncher();
     const gate = (this.gate ??= formatGate(launcher, props.clusterName, removal));
     const steps = this.installation(asset.path);
-    return launcher.hosts.map((machine, index) => {
+    this.resources = launcher.hosts.map((machine, index) => {
       const resource = new NullResource(launcher, `Master${index + 1}`, {
         triggers: {
           files: asset.assetHash,
@@ -64,6 +60,7 @@ export class LauncherFiles {
       });
       return withMetadata(resource, () => ({ amendments: launcher.amendments.relations() }));
     });
+    return this.resources;
   }
 
   /** The steps that upload a folder with the launcher to a master, and install it. */
@@ -77,11 +74,7 @@ export class LauncherFiles {
       uploadDirectory(folder, upload, {
         after: [`mkdir -p -m 700 ${upload}/etc`, `echo ${owner}${jobs} >${upload}/etc/owner`],
       }),
-      {
-        type: "file",
-        content: terraformLiteral(props.masterUrl),
-        destination: `${upload}/etc/master`,
-      },
+      { type: "file", content: terraformLiteral(props.masterUrl), destination: `${upload}/etc/master` },
       {
         type: "file",
         content: Lazy.stringValue({ produce: () => launcher.amendments.text() || "\n" }),

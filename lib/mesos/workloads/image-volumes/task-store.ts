@@ -26,7 +26,7 @@ import {
 } from "./store";
 import { withUndeclaredData } from "./undeclared-data";
 import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
-import { shown } from "../../../private/value-checks";
+import { invalid, shown } from "../../../private/value-checks";
 
 /**
  * Adds the folder for its image's `VOLUME` to a task that needs one, and the agent's check for any that the synth does not know. An
@@ -177,10 +177,7 @@ function storeOf(
   const key = storeFolder(taskName);
   const other = Object.keys(dataFolders).find((one) => one !== key);
   if (other !== undefined)
-    throw new ValidationError(
-      scope,
-      `'dataFolders' must have only the key "${key}", got ${shown(other)}; change it to that`,
-    );
+    throw invalid(scope, "dataFolders", `have only the key "${key}"`, other, "change it to that");
   return storeMount((Volumes.of(cluster) as Volumes).imageVolumes(), dataFolders[key] ?? key, replicas);
 }
 

@@ -26,7 +26,7 @@ import { checkEnvFile } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
-import { shown } from "../../../private/value-checks";
+import { invalid } from "../../../private/value-checks";
 import { statsOf } from "../../../private/file-kind";
 import { sha256 } from "../../../contracts/hash";
 
@@ -62,7 +62,9 @@ const IGNORED = [".git", "**/.DS_Store"];
 export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   validateOptions(scope, source);
   const { options } = source;
-  const store = storeOf(scope, options);
+  const { store = ImageStore.MASTERS } = options;
+  if (!Object.values(ImageStore).includes(store))
+    throw invalid(scope, "image.store", "be ImageStore.MASTERS or ImageStore.ECR", store);
   const folder = findFolder(scope, source);
   const name = options.name ?? defaultName(source);
   validateTaskName(scope, name, "image.name");
@@ -102,26 +104,12 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
   ]) {
     if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
       continue;
-    throw new ValidationError(
-      scope,
-      `'image.${property}' must be a text that is known at synth, got ${shown(text)}`,
-    );
+    throw invalid(scope, `image.${property}`, "be a text that is known at synth", text);
   }
   const wrong = Object.keys(buildArgs).find((key) => !/^[A-Za-z_][\w.-]*$/.test(key));
   if (wrong !== undefined) {
-    throw new ValidationError(
-      scope,
-      `'image.buildArgs' must have names like NODE_VERSION, got ${shown(wrong)}`,
-    );
+    throw invalid(scope, "image.buildArgs", "have names like NODE_VERSION", wrong);
   }
-}
-
-function storeOf(scope: Construct, { store = ImageStore.MASTERS }: FolderImageOptions): ImageStore {
-  if (Object.values(ImageStore).includes(store)) return store;
-  throw new ValidationError(
-    scope,
-    `'image.store' must be ImageStore.MASTERS or ImageStore.ECR, got ${shown(store)}`,
-  );
 }
 
 /** The folder of the project that a rehearsal has copied; `undefined` outside a rehearsal. */
@@ -134,10 +122,7 @@ function findFolder(scope: Construct, { project, folder }: ImageFolder): string 
   const original = isBelow ? undefined : originalProject(scope);
   const path = resolve(original ?? project, folder);
   if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
-  throw new ValidationError(
-    scope,
-    `'image' must be a folder, got ${shown(folder)}; there is none at ${JSON.stringify(path)}`,
-  );
+  throw invalid(scope, "image", "be a folder", folder, `there is none at ${JSON.stringify(path)}`);
 }
 
 /** The project's own folder may have another name in each clone. */

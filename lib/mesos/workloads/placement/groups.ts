@@ -1,8 +1,7 @@
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
 import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand } from "./demand";
-import { shown, validateLiteral } from "../../../private/value-checks";
+import { invalid, validateLiteral } from "../../../private/value-checks";
 
 /** Pattern of a group's name. It is part of construct ids, names in AWS and the name of a resource in Mesos. */
 const NAME = /^[A-Za-z][A-Za-z0-9]{0,19}$/;
@@ -29,9 +28,6 @@ export function requireGroup(scope: Construct, { groups }: AgentPool, agentGroup
   if (agentGroup === undefined || groups === undefined) return;
   const names = groups.map(({ group }) => JSON.stringify(group));
   if (names.includes(JSON.stringify(agentGroup))) return;
-  throw new ValidationError(
-    scope,
-    `'agentGroup' must be a group of the cluster, ${names.join(" or ") || "which has none"}, got ${shown(agentGroup)}; ` +
-      "add it with addAgentGroup",
-  );
+  const rule = `be a group of the cluster, ${names.join(" or ") || "which has none"}`;
+  throw invalid(scope, "agentGroup", rule, agentGroup, "add it with addAgentGroup");
 }

@@ -1,6 +1,5 @@
 import type { IConstruct } from "constructs";
-import { ValidationError } from "../../../errors";
-import { shown } from "../../../private/value-checks";
+import { invalid } from "../../../private/value-checks";
 
 /** The value of `defaultsVersion`, which has no effect. Leave that property out. */
 export enum DefaultsVersion {
@@ -22,5 +21,5 @@ for (let version = 1; version <= 10; version++) {
 /** @throws ValidationError if a version is given that asks for other defaults */
 export function validateDefaultsVersion(scope: IConstruct, version: unknown): void {
   if ((version ?? DefaultsVersion.V11) === DefaultsVersion.V11) return;
-  throw new ValidationError(scope, `'defaultsVersion' must be left out, got ${shown(version)}; ${FIX}`);
+  throw invalid(scope, "defaultsVersion", "be left out", version, FIX);
 }

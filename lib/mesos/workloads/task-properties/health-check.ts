@@ -1,10 +1,9 @@
 import type { Construct } from "constructs";
 import type { CheckQuestion, CheckSpec } from "../../../contracts/task-spec";
-import { ValidationError } from "../../../errors";
 import { validateKind } from "../../../private/property-kinds";
 import { refuseUnknownProperties } from "../../../private/unknown-properties";
 import { validateTexts } from "./text-checks";
-import { shown, validateKnownList, validateWholeNumber } from "../../../private/value-checks";
+import { invalid, validateKnownList, validateWholeNumber } from "../../../private/value-checks";
 
 /** Timing of a health check, and the number of failures that make a task unhealthy. */
 export interface HealthCheckOptions {
@@ -208,20 +207,14 @@ export class HealthCheck {
 }
 
 function validateQuestion(scope: Construct, question: CheckQuestion): void {
-  if (question.kind === "image") return;
-  if (question.kind === "exec") return validateWords(scope, question.words);
-  if (question.kind === "shell") return validateCommand(scope, question.command);
-  validateWholeNumber(scope, "healthCheck.port", question.port, [1, 65535]);
-  if (question.kind === "http") validatePath(scope, question.path);
-}
-
-/** The path becomes part of the URL that Mesos passes to curl. */
-function validatePath(scope: Construct, path: string): void {
-  if (/^\/[!-~]*$/.test(path)) return;
-  throw new ValidationError(
-    scope,
-    `'healthCheck.path' must begin with a slash and hold only printable ASCII, got ${shown(path)}`,
-  );
+  if (question.kind === "exec") validateWords(scope, question.words);
+  if (question.kind === "shell" && !/^[^\0\p{Surrogate}]+$/u.test(question.command))
+    throw invalid(scope, "healthCheck.command", "be a command without NUL characters", question.command);
+  if ("port" in question) validateWholeNumber(scope, "healthCheck.port", question.port, [1, 65535]);
+  // The path becomes part of the URL that Mesos passes to curl.
+  const rule = "begin with a slash and hold only printable ASCII";
+  if (question.kind === "http" && !/^\/[!-~]*$/.test(question.path))
+    throw invalid(scope, "healthCheck.path", rule, question.path);
 }
 
 function validateWords(scope: Construct, words: readonly string[]): void {
@@ -230,16 +223,6 @@ function validateWords(scope: Construct, words: readonly string[]): void {
   validateKnownList(scope, property, words);
   validateTexts(scope, property, words);
   if (words[0]) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must begin with a program, got ${shown(words)}; for the image's check, use HealthCheck.fromImage`,
-  );
-}
-
-function validateCommand(scope: Construct, command: string): void {
-  if (command !== "" && !/[\0\p{Surrogate}]/u.test(command)) return;
-  throw new ValidationError(
-    scope,
-    `'healthCheck.command' must be a command without NUL characters, got ${shown(command)}`,
-  );
+  const fix = "for the image's check, use HealthCheck.fromImage";
+  throw invalid(scope, property, "begin with a program", words, fix);
 }

@@ -3,7 +3,7 @@ import { UNLIMITED } from "../../../contracts/container-spec";
 import { ValidationError } from "../../../errors";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import type { TaskUlimit } from "./limit-options";
-import { shown, validateKnownNumber } from "../../../private/value-checks";
+import { invalid, validateKnownNumber } from "../../../private/value-checks";
 
 /** The capabilities that a task has unless it names fewer. */
 export const DEFAULT_CAPABILITIES: readonly string[] = [
@@ -30,10 +30,8 @@ export function capabilityName(given: string): string {
 export function validateCapabilities(scope: Construct, property: string, names: readonly string[]): void {
   const other = names.find((name) => !DEFAULT_CAPABILITIES.includes(capabilityName(name)));
   if (other === undefined) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be among ${DEFAULT_CAPABILITIES.join(", ")}, got ${shown(other)}; a task can only give up capabilities`,
-  );
+  const fix = "a task can only give up capabilities";
+  throw invalid(scope, property, `be among ${DEFAULT_CAPABILITIES.join(", ")}`, other, fix);
 }
 
 /** @throws ValidationError if a name is unknown, a value is no limit, or a soft limit is above its hard one */

@@ -1,7 +1,7 @@
 /** The checks of `files` and `tmpfs` that read no files. */
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { refuseUnknown, validateKind, validateKnownText } from "../../../private/property-kinds";
 import type { TaskTmpfs } from "./mount-options";
 import { wholeNumber } from "./number-checks";
 import { TaskFile } from "./task-file";
@@ -51,8 +51,7 @@ function validateFile(scope: Construct, property: string, file: TaskFile): void 
         "not contain unpaired surrogates, got one; use TaskFile.fromPath for binary data",
       );
   } else {
-    validateKind(scope, `${property}.source`, content.source, { kind: "text", isRequired: true });
-    validateKnown(scope, `${property}.source`, content.source);
+    validateKnownText(scope, `${property}.source`, content.source, true);
     if (content.source === "") throw refuse(".source", 'be the path of a file or a folder, got ""');
   }
   validateKind(scope, `${property}.options`, options, { kind: "object" });
@@ -90,7 +89,6 @@ function validateOption(
   form: RegExp,
   rule: string,
 ): void {
-  validateKind(scope, property, text, { kind: "text" });
-  validateKnown(scope, property, text);
+  validateKnownText(scope, property, text);
   validateForm(scope, property, text, form, rule);
 }

@@ -4,7 +4,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { NameOptions } from "./name-options";
 import { validateTexts } from "./text-checks";
-import { shown, validateCount, validateKnown } from "../../../private/value-checks";
+import { invalid, shown, validateCount, validateKnown } from "../../../private/value-checks";
 
 /** The largest number of aliases that a task may have. */
 export const MOST_ALIASES = 32;
@@ -25,10 +25,8 @@ export function validateAliases(scope: Construct, property: string, aliases: str
   for (const alias of aliases) {
     validateHostName(scope, property, alias, LONGEST_NAME);
     if (/(?:^|\.)(?:localhost|weave\.local)$/i.test(alias)) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must be outside the domains localhost and weave.local, got ${shown(alias)}; choose another name`,
-      );
+      const fix = "choose another name";
+      throw invalid(scope, property, "be outside the domains localhost and weave.local", alias, fix);
     }
   }
 }

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { SIGNALS } from "../../../contracts/signals";
 import { validateTexts } from "./text-checks";
-import { shown, validateKnown } from "../../../private/value-checks";
+import { invalid, validateKnown } from "../../../private/value-checks";
 
 /** The real-time signals, as glibc and Docker name them. */
 const REAL_TIME = /^(?:RTMIN(?:\+(?:[1-9]|1[0-5]))?|RTMAX(?:-(?:[1-9]|1[0-4]))?)$/;
@@ -17,10 +17,8 @@ export function validateStopSignal(scope: Construct, property: string, signal: s
   const name = signal.replace(/[a-z]/g, (letter) => letter.toUpperCase()).replace(/^SIG/, "");
   if (SIGNALS.includes(name) || REAL_TIME.test(name)) return;
   if (/^[1-9]\d?$/.test(signal) && Number(signal) <= 64) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be a signal like "SIGQUIT" or "SIGRTMIN+3", or a number from 1 to 64, got ${shown(signal)}`,
-  );
+  const rule = 'be a signal like "SIGQUIT" or "SIGRTMIN+3", or a number from 1 to 64';
+  throw invalid(scope, property, rule, signal);
 }
 
 /** @throws ValidationError if the path is not absolute, or cannot be that of a folder */

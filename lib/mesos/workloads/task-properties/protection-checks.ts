@@ -2,17 +2,14 @@ import type { IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import type { NameOptions } from "./name-options";
 import { ClusterAccess, Protection, type ProtectionOptions } from "./protection-options";
-import { shown, validateCount } from "../../../private/value-checks";
+import { invalid, shown, validateCount } from "../../../private/value-checks";
 
 const MOST_NETWORKS = 32;
 
 /** @throws ValidationError if the value is none of the enum */
 export function validateProtection(scope: IConstruct, property: string, value: Protection): void {
   if (typeof value === "number" && value in Protection) return;
-  throw new ValidationError(
-    scope,
-    `'${property}' must be Protection.OFF, .REPORT or .ENFORCE, got ${shown(value)}`,
-  );
+  throw invalid(scope, property, "be Protection.OFF, .REPORT or .ENFORCE", value);
 }
 
 /** @throws ValidationError if a value is none of the enum */
@@ -22,10 +19,7 @@ export function validateClusterAccess(
   values: readonly ClusterAccess[],
 ): void {
   for (const value of values.filter((one) => !(one in ClusterAccess))) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must have ClusterAccess.ROUTES, .METRICS or .MACHINES, got ${shown(value)}`,
-    );
+    throw invalid(scope, property, "have ClusterAccess.ROUTES, .METRICS or .MACHINES", value);
   }
 }
 
@@ -33,10 +27,8 @@ export function validateClusterAccess(
 export function validateNetworks(scope: IConstruct, property: string, names: readonly string[]): void {
   validateCount(scope, property, names, MOST_NETWORKS, { unit: "names" });
   for (const name of names.filter((one) => !/^[\w.-]{1,128}$/.test(one))) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must have names of at most 128 letters, digits, dots, hyphens and underscores, got ${shown(name)}`,
-    );
+    const rule = "have names of at most 128 letters, digits, dots, hyphens and underscores";
+    throw invalid(scope, property, rule, name);
   }
 }
 

@@ -2,10 +2,10 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateKind } from "../../../private/property-kinds";
+import { validateKind, validateKnownText } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import type { TaskRoute } from "./task-route";
-import { shown, validateCount, validateForm, validateKnown } from "../../../private/value-checks";
+import { invalid, validateCount, validateForm } from "../../../private/value-checks";
 
 /** HAProxy keeps 4 KiB of a buffer free for new headers, and adds some itself. `accept-routes` has the same limit. */
 const HEADER_BYTES = 3000;
@@ -69,15 +69,11 @@ export function validateRedirects(scope: Construct, { redirects = [] }: TaskRout
   validateCount(scope, "routes.redirects", redirects, MOST_REDIRECTS);
   for (const redirect of redirects) {
     for (const name of ["pattern", "location"] as const) {
-      validateKind(scope, `routes.redirects.${name}`, redirect[name], { kind: "text", isRequired: true });
-      validateKnown(scope, `routes.redirects.${name}`, redirect[name]);
+      validateKnownText(scope, `routes.redirects.${name}`, redirect[name], true);
     }
     const { pattern, location } = redirect;
     if (groupsOf(pattern) === undefined)
-      throw new ValidationError(
-        scope,
-        `'routes.redirects.pattern' must be ${PATTERN_RULE}, got ${shown(pattern)}`,
-      );
+      throw invalid(scope, "routes.redirects.pattern", `be ${PATTERN_RULE}`, pattern);
     const rule = "a URL of at most 512 ASCII characters, without spaces and backslashes";
     validateForm(scope, "routes.redirects.location", location, LOCATION, rule);
   }

@@ -2,17 +2,17 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { validateNetworks } from "../../../network/cidr-checks";
-import { validateKind } from "../../../private/property-kinds";
+import { validateKind, validateKnownText } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
 import { validateHeaders, validateRedirects } from "./route-changes";
 import { hostOf, PathMatch, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
 import {
+  invalid,
   shown,
   validateCount,
   validateForm,
-  validateKnown,
   validateWholeNumber,
 } from "../../../private/value-checks";
 
@@ -64,7 +64,7 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
   validateCount(scope, property, routes, MOST_ROUTES, { fix: "use a wildcard name" });
   for (const route of routes) {
     for (const name of Object.keys(TEXTS) as (keyof typeof TEXTS)[]) {
-      validateKnownText(scope, name, route[name]);
+      validateKnownText(scope, `routes.${name}`, route[name]);
       validateForm(scope, `routes.${name}`, route[name], TEXTS[name].form, TEXTS[name].rule);
     }
     validateKind(scope, "routes.port", route.port, { kind: "number" });
@@ -76,11 +76,6 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     validateHeaders(scope, route);
     validateCertificate(scope, route);
   }
-}
-
-function validateKnownText(scope: Construct, name: string, text: string | undefined): void {
-  validateKind(scope, `routes.${name}`, text, { kind: "text" });
-  validateKnown(scope, `routes.${name}`, text);
 }
 
 function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: TaskRoute): void {
@@ -111,7 +106,7 @@ function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: T
 }
 
 function validatePage(scope: Construct, page: string | undefined): void {
-  validateKnownText(scope, "unavailablePage", page);
+  validateKnownText(scope, "routes.unavailablePage", page);
   if (page === undefined) return;
   if (/^[\w./~-]{1,255}\.html?$/.test(page)) {
     throw new ValidationError(
@@ -148,11 +143,8 @@ function validateRedirect(scope: Construct, route: TaskRoute): void {
   }
   const { host, port, path } = redirectTarget(redirectTo);
   if (host === hostOf(route) && port === undefined && path === "") {
-    throw new ValidationError(
-      scope,
-      `'routes.redirectTo' must lead away from ${titleOf(route)}, got ${shown(redirectTo)}; ` +
-        "HTTP is redirected to HTTPS without that",
-    );
+    const fix = "HTTP is redirected to HTTPS without that";
+    throw invalid(scope, "routes.redirectTo", `lead away from ${titleOf(route)}`, redirectTo, fix);
   }
 }
 

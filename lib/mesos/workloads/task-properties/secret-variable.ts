@@ -1,9 +1,9 @@
 import { Fn, TerraformStack, TerraformVariable, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { EXACT_SECRETS } from "../../../contracts/terraform-names";
-import { ValidationError } from "../../../errors";
 import { validateKind } from "../../../private/property-kinds";
 import { stackVariable } from "../../../private/shared-children";
+import { invalid } from "../../../private/value-checks";
 
 /**
  * Names that Terraform refuses for a variable.
@@ -28,8 +28,7 @@ class SecretVariable extends TerraformVariable {
  */
 export function secretVariable(scope: Construct, name: string): TerraformVariable {
   validateKind(scope, "name", name, { kind: "text", isRequired: true });
-  const refuse = (rule: string, fix: string) =>
-    new ValidationError(scope, `'name' must ${rule}, got ${JSON.stringify(name)}; ${fix}`);
+  const refuse = (rule: string, fix: string) => invalid(scope, "name", rule, name, fix);
   if (!/^[A-Za-z][\w-]*$/.test(name)) {
     throw refuse(
       "begin with a letter and have only letters, digits, underscores and hyphens",

@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { WORD_PREFIX } from "../../../contracts/definition-format";
-import { ValidationError } from "../../../errors";
 import { validateSecret } from "../../../private/secret-check";
 import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
 import { VARIABLE_NAME } from "./text-checks";
+import { invalid } from "../../../private/value-checks";
 
 /**
  * For all secret variables of a service, as Mesos writes them in JSON. It starts a container with three copies of them in one variable, for
@@ -119,10 +119,7 @@ export function validateSecrets(
       ? VARIABLE_NAME.test(name) || name.startsWith(WORD_PREFIX)
       : /^[A-Za-z_][\w.-]*$/.test(name);
     if (!isValid) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,
-      );
+      throw invalid(scope, property, "have names of letters, digits and _.-", name);
     }
     validateTaskSecret(scope, `${property}.${name}`, secret);
   }

@@ -2,11 +2,11 @@ import { posix } from "node:path";
 import type { Construct } from "constructs";
 import { MOST_VOLUMES } from "../../../contracts/fill-request";
 import { ValidationError } from "../../../errors";
-import { validateKind } from "../../../private/property-kinds";
+import { validateKnownText } from "../../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
 import { UpdateStrategy } from "./update-strategy";
 import { replicasProperty } from "../placement/demand";
-import { shown, validateCount, validateFlag, validateKnown } from "../../../private/value-checks";
+import { invalid, shown, validateCount, validateFlag } from "../../../private/value-checks";
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {
@@ -81,10 +81,8 @@ export function validateMountPath(
   path: string,
   example = 'a folder like "/var/lib/data"',
 ): void {
-  validateKind(scope, property, path, { kind: "text", isRequired: true });
-  validateKnown(scope, property, path);
-  const refuse = (rule: string) =>
-    new ValidationError(scope, `'${property}' must ${rule}, got ${shown(path)}`);
+  validateKnownText(scope, property, path, true);
+  const refuse = (rule: string) => invalid(scope, property, rule, path);
   if (!isPlainPath(path)) {
     throw refuse(`be ${example}, of at most 255 characters, without "..", "." or a final slash`);
   }
@@ -100,8 +98,7 @@ function validateSubPath(
   subPath: string,
   fix = "leave it out for the whole volume",
 ): void {
-  validateKind(scope, property, subPath, { kind: "text", isRequired: true });
-  validateKnown(scope, property, subPath);
+  validateKnownText(scope, property, subPath, true);
   if (isPlainPath(`/${subPath}`)) return;
   throw new ValidationError(
     scope,

@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { DOCKER_IMAGE, imageNameHint } from "../../../private/docker-image";
-import { shown, validateForm, validateLiteral } from "../../../private/value-checks";
+import { invalid, shown, validateForm, validateLiteral } from "../../../private/value-checks";
 
 /**
  * Longest text a task may have as an argument or variable, in bytes. Linux allows 128 KiB, which include the name of
@@ -57,10 +57,7 @@ export function validateVariables(
 ): void {
   const bad = Object.keys(variables).find((name) => !VARIABLE_NAME.test(name));
   if (bad !== undefined) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must have names of ASCII characters without blanks and "=", got ${shown(bad)}`,
-    );
+    throw invalid(scope, property, 'have names of ASCII characters without blanks and "="', bad);
   }
   validateTexts(scope, property, Object.values(variables));
 }
@@ -82,10 +79,7 @@ export function validateTexts(scope: Construct, property: string, texts: readonl
   }
   const bad = texts.find((text) => /[\0\p{Surrogate}]/u.test(text));
   if (bad !== undefined) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must not contain NUL characters or unpaired surrogates, got ${shown(bad)}`,
-    );
+    throw invalid(scope, property, "not contain NUL characters or unpaired surrogates", bad);
   }
   const long = texts.find((text) => Buffer.byteLength(text) > LONGEST_TEXT_BYTES);
   if (long !== undefined) {
