@@ -23,7 +23,7 @@ export function withArguments(
   if (argumentCount + entrypointWords === 0)
     throw new Misfit("the image has no ENTRYPOINT; name a program in 'args', or leave 'args' out");
   const all = command.arguments ?? [];
-  const words = [...all.slice(0, entrypointWords), ...all.slice(all.length - argumentCount)];
+  const words = all.filter((_, index) => index < entrypointWords || index >= all.length - argumentCount);
   return { ...command, value: words[0], arguments: words };
 }
 
