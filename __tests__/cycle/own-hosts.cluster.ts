@@ -140,10 +140,10 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
     expect(wrong).toEqual({ code: 1, output: expect.stringContaining("has another 'password'") });
     expect(wrong.output).not.toContain("canary");
 
-    expect(await deploy("first", "cdktf-mesos deploy backup-data")).toEqual({
-      code: 0,
+    expect(await kept.shell("npx cdktf-mesos diff")).toMatchObject({
       output: expect.stringContaining("it has not passed its check yet"),
     });
+    expect(await deploy("first", "cdktf-mesos deploy backup-data")).toMatchObject({ code: 0 });
     await restic("simulated", "restic");
   });
 
