@@ -6,9 +6,6 @@ import { type FileKind, kindOf } from "../../../../private/file-kind";
 /** Each synth looks at all files, links and folders of an upload, so more would make every command slow. */
 export const MOST_ENTRIES = 200_000;
 
-/** Begins the reason for a path that is skipped because reading it has failed. */
-export const UNREADABLE = "cannot be read";
-
 /** Terraform's states, plans and variables, and the folders with copies of them. They may hold secrets, and change with each deploy. */
 const OF_TERRAFORM =
   /(?:^|\/)(?:\.terraform|cdktf\.out|\.rehearsal|\.lab|tfplan(?:\.json)?|[^/]*\.tf(?:state|plan|vars)(?:\.[^/]*)?)$/;
@@ -36,7 +33,14 @@ export interface SourceFiles {
   readonly bytes: number;
   readonly excluded: readonly string[];
   /** Paths that cannot be uploaded. */
-  readonly skipped: readonly { readonly path: string; readonly reason: string }[];
+  readonly skipped: readonly SkippedPath[];
+}
+
+interface SkippedPath {
+  readonly path: string;
+  readonly reason: string;
+  /** Whether reading it has failed. */
+  readonly isUnreadable?: true;
 }
 
 /**
@@ -46,11 +50,11 @@ export interface SourceFiles {
  */
 export function listSource(source: string, isExcluded: (path: string) => boolean = () => false): SourceFiles {
   const [entries, excluded]: [SourceEntry[], string[]] = [[], []];
-  const skipped: { path: string; reason: string }[] = [];
+  const skipped: SkippedPath[] = [];
   const visit = (path: string): void => {
     const found = examine(source, path);
-    if (typeof found === "string") skipped.push({ path, reason: found });
-    if (typeof found !== "object") return;
+    if (found === undefined) return;
+    if ("reason" in found) return void skipped.push(found);
     if (entries.push(found.entry) > MOST_ENTRIES)
       throw new Error(
         `has more than ${MOST_ENTRIES} files and folders; put them into the image, or mount less`,
@@ -66,12 +70,15 @@ export function listSource(source: string, isExcluded: (path: string) => boolean
 }
 
 /** An entry with the names in it, or the reason to skip it; undefined if it is missing. */
-function examine(source: string, path: string): { entry: SourceEntry; names: string[] } | string | undefined {
+function examine(
+  source: string,
+  path: string,
+): { entry: SourceEntry; names: string[] } | SkippedPath | undefined {
   const file = join(source, path);
   try {
     const stats = path === "" ? fs.statSync(file) : fs.lstatSync(file);
     const kind = kindOf(stats);
-    if (kind === undefined) return "is a socket, a pipe or a device";
+    if (kind === undefined) return { path, reason: "is a socket, a pipe or a device" };
     if (stats.isFile()) fs.accessSync(file, fs.constants.R_OK);
     const [size, isPrivate] = [stats.isFile() ? stats.size : 0, (stats.mode & 0o077) === 0];
     const isGroupOnly = !isPrivate && (stats.mode & 0o004) === 0;
@@ -81,7 +88,7 @@ function examine(source: string, path: string): { entry: SourceEntry; names: str
     };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code !== "ENOENT") return `${UNREADABLE} (${code})`;
-    return path.includes("\ufffd") ? "has a name that is not UTF-8" : undefined;
+    if (code !== "ENOENT") return { path, reason: `cannot be read (${code})`, isUnreadable: true };
+    return path.includes("\ufffd") ? { path, reason: "has a name that is not UTF-8" } : undefined;
   }
 }

@@ -5,7 +5,7 @@ import { join, posix } from "node:path";
 import { findDatabases, isOpaque } from "../../../../contracts/databases";
 import type { FileDigest } from "../../../../contracts/file-digest";
 import { shortHash } from "../../../../contracts/short-hash";
-import { type SourceFiles, UNREADABLE } from "./source-files";
+import { type SourceFiles } from "./source-files";
 import type { UploadEntry, UploadManifest } from "../../../../contracts/upload-format";
 
 /** A folder with only these counts as empty. PostgreSQL would refuse to start in it. */
@@ -22,7 +22,7 @@ export function uploadEntries(
     [...files.entries, ...files.skipped].map(({ path }) => [inVolume(path), digests.get(path)?.nature]),
   );
   const databaseOf = isWritable ? findDatabases(root, natures) : () => undefined;
-  const unreadable = files.skipped.filter(({ reason }) => reason.startsWith(UNREADABLE));
+  const unreadable = files.skipped.filter(({ isUnreadable }) => isUnreadable);
   const partial = new Set(unreadable.flatMap(({ path }) => databaseOf(inVolume(path)) ?? []));
   const isEmpty = files.entries.slice(1).every(({ path }) => PLACEHOLDER.test(path));
   const entries = files.entries
