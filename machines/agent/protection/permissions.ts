@@ -1,5 +1,5 @@
 /** Who may connect to whom. Both ends of a connection check it, so old rules at one end do not help a task that gets a used address. */
-import type { Policy } from "../../launcher/protection/policies";
+import type { Policy } from "../../../lib/contracts/policy-format";
 import { isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
 import { groupBy } from "../../runtime/model/view";
 
