@@ -64,7 +64,8 @@ export async function onHost(
 function resultOn(host: string, login: readonly string[], session: Session): RemoteRun | undefined {
   const { status, stdout, stderr, log, greeting } = session;
   const isLost = status === SSH_COULD_NOT_CONNECT;
-  if (isLost && greeting === undefined && login.includes("ControlMaster=auto")) {
+  // The option may be only in the proxy's command, if the bastion's key is recorded and the machine's is not.
+  if (isLost && greeting === undefined && login.some((arg) => arg.includes("ControlMaster=auto"))) {
     if (NO_SOCKET.test(log)) stopSharing();
     if (NO_SOCKET.test(log) || PROXY_ENDED.test(log)) return undefined;
   }
