@@ -2,7 +2,7 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { Passwords, StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
-import { type Answer, isForced, REFUSED, renamedWarning } from "../state-copy/keep-state";
+import { type Answer, isForced, renamedWarning } from "../state-copy/keep-state";
 import { writeSecretFile } from "../state-copy/notes";
 import { askMaster, isGuarded, refusal } from "./ask-master";
 import { checkKeys } from "./host-keys";
@@ -23,7 +23,7 @@ export async function claimMasters({ access, cluster, isNew }: StepInputs["claim
       progress(`warning: ${renamedWarning(master.address, answer.cluster, cluster)}`);
     if (!isNew) return;
     if (answer !== undefined && !(isForced() && answer.kind === "stateless")) throw refusal(answer, cluster);
-    if (status === 0 || status === REFUSED) continue;
+    if (status === 0 || answer !== undefined) continue;
     // check-host explains what a blank host lacks, such as sudo
     const blank = await master.run(`test ! -e ${NODE_ENV_PATH}`, { failsIfRefused: true });
     if (blank.failure) progress(blank.failure.message);
