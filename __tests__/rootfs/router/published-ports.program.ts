@@ -5,6 +5,7 @@ import * as net from "node:net";
 import { LoopbackFeed } from "../../../development/kernel-agent/loopback-feed";
 import { REPLICAS, ROUTES, rowsOfLines } from "../../../machines/runtime/feed/route-tables";
 import { FEED_PORT } from "../../../lib/contracts/ports";
+import { ROUTER_HEALTH_PATH } from "../../../lib/contracts/router";
 import { programText } from "../../../lib/machine/programs";
 import { routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";
 import {
@@ -140,7 +141,7 @@ describe("published ports, with the real kernel and HAProxy", () => {
   });
 
   it("have the router answer health checks without any route, and are in its status", async () => {
-    const health = await machine.output("curl --silent --noproxy '*' 127.0.0.1$ROUTER_HEALTH_PATH");
+    const health = await machine.output(`curl --silent --noproxy '*' 127.0.0.1${ROUTER_HEALTH_PATH}`);
 
     expect(health).toBe("healthy\n");
     expect(JSON.parse(await machine.output("router-status")).ports).toEqual([

@@ -90,7 +90,7 @@ export function untagged(image: string): string {
   return image.replace(/:latest$/, "");
 }
 
-/** The Dockerfile of a service with `build`.  */
+/** The Dockerfile of a service with `build`. */
 export function dockerfileText({ keys }: ComposeService): string {
   const { context = "", dockerfile, dockerfile_inline: inline } = keys.build ?? {};
   const names = dockerfile ? [dockerfile] : ["Dockerfile", "Containerfile"];

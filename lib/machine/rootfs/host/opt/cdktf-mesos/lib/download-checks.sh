@@ -67,7 +67,7 @@ check_artifact() { # NAME URL…
   fi
 }
 
-# source-urls.ts writes the list.
+# shared-host-files.ts writes the list.
 check_downloads() {
   local words
   check_repositories &
