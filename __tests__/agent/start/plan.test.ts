@@ -1,7 +1,7 @@
 import { renamed, replicaNames, withOwnAddress } from "../../../machines/agent/start/hosts";
 import { imageOf } from "../../../machines/agent/start/image";
 import type { LaunchInfo } from "../../../machines/agent/start/launch-info";
-import { growth, processLimit, withCapabilities, withUlimits } from "../../../machines/agent/start/limits";
+import { growth, processLimit, withCapabilities, withRlimits } from "../../../machines/agent/start/limits";
 import { foundInPath, withArguments, workingDirectory } from "../../../machines/agent/start/program";
 import { secretWords, withWords } from "../../../machines/agent/start/secrets";
 import { settingsFile, signalNumber, supervisor, type Task } from "../../../machines/agent/start/supervision";
@@ -194,7 +194,7 @@ describe("the limits of a task", () => {
     const ulimits = { cpu: { soft: 9, hard: -1 }, nofile: { soft: 64, hard: -1 } };
     const kernel = { mostOpenFiles: () => 1000, refusal: () => undefined };
 
-    expect(withUlimits(INFO, { ulimits }, kernel).rlimits?.rlimits).toEqual([
+    expect(withRlimits(INFO, { ulimits }, kernel).rlimits?.rlimits).toEqual([
       { type: "RLMT_CPU", soft: 9, hard: -1 },
       { type: "RLMT_NOFILE", soft: 64, hard: 1000 },
     ]);

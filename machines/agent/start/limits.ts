@@ -56,7 +56,7 @@ export interface Kernel {
  *
  * @throws Error with the fix if the kernel refuses one, of which Mesos would only name the error
  */
-export function withUlimits(info: LaunchInfo, { ulimits }: ContainerSpec, kernel: Kernel): LaunchInfo {
+export function withRlimits(info: LaunchInfo, { ulimits }: ContainerSpec, kernel: Kernel): LaunchInfo {
   if (ulimits === undefined) return info;
   const added = Object.entries<Ulimit>(ulimits).map(([name, given]) => {
     // Linux has no unlimited number of open files.

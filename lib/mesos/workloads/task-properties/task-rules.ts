@@ -5,7 +5,7 @@ import type { TaskVersion } from "../../../contracts/task-spec";
 import type { KindOf } from "../../../private/property-kinds";
 import { validateDefaultsVersion } from "./defaults-version";
 import { validateGroupName } from "../placement/groups";
-import { validateCapabilities, validateUlimits } from "./limit-checks";
+import { validateCapabilities, validateLimits } from "./limit-checks";
 import type { FilesArchive } from "./files-archive";
 import { validateFiles, validateMemorySize, validateTmpfs } from "./mount-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
@@ -92,7 +92,7 @@ export const TASK_RULES = {
     default: () => 768,
   },
   memoryLimitMiB: { kind: "number", check: wholeNumber(32, 2 ** 24) },
-  ulimits: { kind: "object", check: validateUlimits },
+  ulimits: { kind: "object", check: validateLimits },
   capabilities: { kind: "texts", check: validateCapabilities },
   seccomp: { kind: "flag", check: validateFlag },
   ports: { kind: "numbers", check: validatePorts, default: () => [] },

@@ -15,7 +15,7 @@ import {
   withVariable,
   withVariables,
 } from "../launch-info";
-import { withCapabilities, withUlimits } from "../limits";
+import { withCapabilities, withRlimits } from "../limits";
 import { foundInPath, withArguments, workingDirectory } from "../program";
 import { secretWords, withSecrets, withWords } from "../secrets";
 import { settingsFile, signalNumber, supervisor, TASK_STATE } from "../supervision";
@@ -86,7 +86,7 @@ function prepareContainer(
   const { user, lockFile } = prepareFiles(root, info, spec, image);
   // As in Docker, the image and the task may set another value.
   if (spec.init) info = withDefault(info, "HOSTNAME", hostname());
-  info = withUlimits(withCapabilities(withUser(info, user), spec), spec, KERNEL);
+  info = withRlimits(withCapabilities(withUser(info, user), spec), spec, KERNEL);
   // Only now, because these look at the files that were mounted.
   const directory = workingDirectory(info, spec, root);
   info = { ...info, command, working_directory: directory };
