@@ -5,16 +5,36 @@ import type { IConstruct } from "constructs";
  * properties as Python does.
  */
 export class ValidationError extends Error {
-  constructor(scope: IConstruct, message: string) {
-    super(`${scope.node.path}: ${isCalledByPython() ? withPythonNames(message) : message}`);
+  /** The message without the path. */
+  public readonly text: string;
+
+  /** @param property the one to correct, such as `image.store`. The Compose reader points to its key in the file */
+  constructor(
+    scope: IConstruct,
+    message: string,
+    public readonly property?: string,
+  ) {
+    super(`${scope.node.path}: ${forCaller(message)}`);
     this.name = "ValidationError";
+    this.text = forCaller(message);
+  }
+}
+
+/** One whose message begins with its property, so that a caller can give that another name. */
+export class PropertyError extends ValidationError {
+  /** The rest of the message, after the property. */
+  public readonly rule: string;
+
+  constructor(scope: IConstruct, property: string, rule: string) {
+    super(scope, `'${property}' ${rule}`, property);
+    this.rule = forCaller(rule);
   }
 }
 
 /** The jsii runtime of a language sets this variable, to `Python/3.11.7` for example. */
-function isCalledByPython(): boolean {
+function forCaller(text: string): string {
   // eslint-disable-next-line no-restricted-properties -- it changes only the wording of messages
-  return process.env.JSII_AGENT?.startsWith("Python/") ?? false;
+  return process.env.JSII_AGENT?.startsWith("Python/") ? withPythonNames(text) : text;
 }
 
 /**

@@ -51,6 +51,7 @@ describe("the metadata of resources", () => {
     expect(values("amendments").flat()).toContainEqual({
       task: "blog-web",
       related: expect.arrayContaining(["blog-worker"]),
+      line: expect.stringMatching(/^blog-web \{.*\}\n$/),
     });
     expect(values("declaresAliases")).toEqual([true]);
   });

@@ -1,5 +1,4 @@
 /** Plans and runs the migration of the old clusters in a session of `deploy` or `diff`. */
-import { OLD_FORMAT_ERROR } from "../../lib/contracts/format";
 import { type ApplyOptions, confirm } from "../deploy/apply";
 import { Results } from "../deploy/progress/results";
 import { checkServices } from "../deploy/service-check";
@@ -22,6 +21,7 @@ import { Stack } from "./stack";
 import { storedState } from "./state";
 import { migrateAll, type MigratedCluster, type MigratedStack } from "./steps";
 import { measureOn, surveyCluster } from "./survey";
+import { ERROR_CODES } from "../../lib/contracts/condition-marks";
 
 /** A migration that has changed nothing yet. */
 export interface Migration {
@@ -37,9 +37,9 @@ interface PlannedCluster extends MigratedCluster {
   readonly refusals: readonly string[];
 }
 
-/** Whether Terraform has refused a plan at the gate. It wraps the lines of its errors. */
+/** Whether Terraform has refused a plan at the gate. */
 export function needsMigration(error: unknown): boolean {
-  return error instanceof TerraformFailure && error.message.replace(/\s+/g, " ").includes(OLD_FORMAT_ERROR);
+  return error instanceof TerraformFailure && error.hasCode(ERROR_CODES.oldFormat);
 }
 
 /** @throws Error if a machine does not answer; TerraformFailure if a plan fails */

@@ -10,6 +10,7 @@ import type { Remedy } from "../../lib/compose/remedies";
 import type { WebPort } from "../../lib/compose/web-port";
 import { applicationName, nameFromFolder } from "./application-name";
 import { choicesFor } from "./service-flags";
+import { PropertyError, ValidationError } from "../../lib/errors";
 
 type Options = Parameters<typeof inspect>[0];
 
@@ -28,15 +29,18 @@ export function inspectCompose(options: Options, mayBeOnAws = true): Inspection 
     const name = options.applicationName ?? proposedName(options);
     return inspect({ ...options, applicationName: name }, outdir, mayBeOnAws);
   } catch (error) {
-    // These commands have no construct whose path could help.
-    const message = (error as Error).message
-      .replace(/^compose\/Application: /, "")
-      .replace(/^'services'/, "the options")
-      .replace(/^'services\.(.*?)\.mounts'/, "the options for $1");
-    throw new Error(message, { cause: error });
+    throw error instanceof ValidationError ? new Error(forCommand(error), { cause: error }) : error;
   } finally {
     fs.rmSync(outdir, { recursive: true, force: true });
   }
+}
+
+/** These commands have flags in place of `services`, and no construct whose path could help. */
+function forCommand(error: ValidationError): string {
+  if (!(error instanceof PropertyError)) return error.text;
+  const service = /^services\.(.*)\.mounts$/.exec(error.property ?? "")?.[1];
+  if (service !== undefined) return `the options for ${service} ${error.rule}`;
+  return error.property === "services" ? `the options ${error.rule}` : error.text;
 }
 
 /** The property `services` for the flags of a command. */

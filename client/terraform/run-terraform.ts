@@ -8,6 +8,7 @@ import { useFolderFor } from "../stacks/folder-lock";
 import { exactSecrets } from "./exact-secrets";
 import { interruptOnAbort, survivingOurEnd } from "./interrupted-terraform";
 import { terraformToStart } from "./provide-terraform";
+import { diagnosticsIn } from "./diagnostics";
 
 /** With this, Go collects garbage less often. A plan then takes a fifth less time, but Terraform and its providers need more memory. */
 const LESS_COLLECTING = totalmem() > 12 * 2 ** 30 ? { GOGC: "400" } : {};
@@ -46,6 +47,11 @@ export class TerraformFailure extends Error {
     public readonly run: TerraformRun,
   ) {
     super(`terraform ${command} failed in the stack ${stackName}:\n${run.errors.join("\n").trim()}`);
+  }
+
+  /** Whether a failed condition has this one of `ERROR_CODES`. */
+  public hasCode(code: string): boolean {
+    return diagnosticsIn(this.run.errors).some(({ detail }) => detail.includes(code));
   }
 }
 

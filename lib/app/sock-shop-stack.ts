@@ -1,7 +1,7 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
-import { SERVICES_OUTPUT } from "../contracts/terraform-names";
+import { FOR_SCRIPTS } from "../contracts/terraform-names";
 import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
 import { masterResourcesOf } from "../mesos/cluster/common/agent-size";
@@ -82,7 +82,7 @@ export class SockShopStack extends TerraformStack {
       monitoringOptions: monitoringOptions(cluster, settings, variables),
       startTimeoutSec: variables.taskTimeoutSec,
     });
-    addOutput(this, SERVICES_OUTPUT.name, SERVICES_OUTPUT.description, shop.serviceNames);
+    addOutput(this, "services", "Names of the services", shop.serviceNames).addOverride("//", FOR_SCRIPTS);
   }
 }
 

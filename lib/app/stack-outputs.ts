@@ -16,8 +16,10 @@ export const SHOP_HTTPS_PORT = 443;
 export const SHOP_ROUTER: RouterOptions = { cidrs: [] };
 
 /** Adds an output that has exactly this name in Terraform. */
-export function addOutput(stack: TerraformStack, name: string, description: string, value: unknown): void {
-  new TerraformOutput(stack, name, { description, value }).overrideLogicalId(name);
+export function addOutput(stack: TerraformStack, name: string, description: string, value: unknown) {
+  const output = new TerraformOutput(stack, name, { description, value });
+  output.overrideLogicalId(name);
+  return output;
 }
 
 /** Adds the outputs that every cluster has, on AWS or not. */

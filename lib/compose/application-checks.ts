@@ -1,6 +1,6 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../errors";
+import { PropertyError, ValidationError } from "../errors";
 import { validateNetworks } from "../network/cidr-checks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
@@ -136,9 +136,10 @@ export function validateFiles(
   absolute: (file: string) => string,
 ): void {
   const refuse = (property: string, what: string, file: string) =>
-    new ValidationError(
+    new PropertyError(
       scope,
-      `'${property}' must name ${what}, got ${JSON.stringify(file)}; there is none at ${JSON.stringify(absolute(file))}`,
+      property,
+      `must name ${what}, got ${JSON.stringify(file)}; there is none at ${JSON.stringify(absolute(file))}`,
     );
   const isFile = (file: string) => statsOf(absolute(file))?.isDirectory() === false;
   for (const file of files)
@@ -156,9 +157,10 @@ export function validateNames(
 ): void {
   const services = membersOf(find(tree, "services"));
   const refuse = (property: string, what: string, got: string, known: readonly unknown[]) =>
-    new ValidationError(
+    new PropertyError(
       scope,
-      `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${hide(known.join(", ")) || "none"}`,
+      property,
+      `must name ${what}, got ${JSON.stringify(got)}; there are ${hide(known.join(", ")) || "none"}`,
     );
   for (const [name, { mounts = {} }] of Object.entries(options)) {
     if (inactive.includes(name)) continue;

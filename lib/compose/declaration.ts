@@ -1,6 +1,6 @@
 /** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
 import type { Construct } from "constructs";
-import { ValidationError } from "../errors";
+import { PropertyError, ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
@@ -133,21 +133,22 @@ function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: 
 function passesRules(scope: Construct, service: ComposeService, properties: Properties): boolean {
   const passed = Object.entries<TaskRule<unknown>>(TASK_RULES).map(([name, { check }]) => {
     const value = properties[name as keyof Properties];
-    return value === undefined || attempt(service, () => check?.(scope, name, value) ?? true);
+    return value === undefined || attempt(service, () => check?.(scope, name, value) ?? true, name);
   });
   return passed.every(Boolean);
 }
 
-function attempt<Result>(service: ComposeService, step: () => Result): Result | undefined {
+/** @param checked the property that the step checks, if it is only one */
+function attempt<Result>(service: ComposeService, step: () => Result, checked = ""): Result | undefined {
   try {
     return step();
   } catch (error) {
     if (!(error instanceof ValidationError)) throw error;
-    const text = error.message.slice(error.message.indexOf(": ") + 2);
-    const [, property = ""] = /'(\w+)/.exec(text) ?? [];
+    const [property = ""] = (error.property ?? checked).split(/\W/);
     const key = [...(ORIGINS[property] ?? []), property].find((one) => find(service.tree, one) !== undefined);
     const path = key === undefined || property in service.options ? [] : [key];
-    service.refuse(path, path[0] === "build" ? text.replace(/^'image'/, "its context") : text);
+    const isOfContext = path[0] === "build" && error instanceof PropertyError && error.property === "image";
+    service.refuse(path, isOfContext ? `its context ${error.rule}` : error.text);
     return undefined;
   }
 }

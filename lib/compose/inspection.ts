@@ -63,7 +63,7 @@ export interface InspectedService {
   readonly ports: readonly { readonly port: number; readonly protocol: string }[];
   /** Those from a proxy's settings, with the names of variables in place of their values. */
   readonly routes: readonly Pick<PlannedRoute, "url" | "effect" | "needsCertificate">[];
-  /** Names of its secret variables, and paths of its secret files. */
+  /** Names of its secret variables, the keys with secret words, and paths of its secret files. */
   readonly secrets: readonly string[];
   /** Its folders and files in the volume. */
   readonly data: readonly {
@@ -216,7 +216,7 @@ function inspected(
   plan: ApplicationPlan,
   web: WebPort | undefined,
 ): InspectedService {
-  const { service, isJob, properties, secrets, files, routes } = planned;
+  const { service, isJob, properties, secrets, wordTitles, files, routes } = planned;
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
   const { limits, reservations } = keys.deploy?.resources ?? {};
@@ -245,7 +245,7 @@ function inspected(
     ports: [...ports.values()],
     routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),
     secrets: [
-      ...secrets.keys(),
+      ...new Set([...secrets.keys()].map((one) => wordTitles.get(one) ?? one)),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
     ],
     data: dataOf(planned).map(({ path, source, unconfirmedMiB }) => ({

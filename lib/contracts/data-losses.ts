@@ -1,4 +1,5 @@
 /** Finds the data that services would no longer see after a deploy, and writes the error message. */
+import { INSTEAD } from "./condition-marks";
 
 /** A folder in a volume. */
 export interface DataFolder {
@@ -269,7 +270,7 @@ export function lossText(all: readonly DataLoss[]): string {
   const isMove = all.every(isMovable);
   const losses = all.filter((loss) => isMovable(loss) === isMove);
   const owners = [...new Set(losses.map(ownerOf))];
-  const move = "To keep the data, run this instead of the deploy:\n  npx cdktf-mesos move-data --with-edits";
+  const move = `To keep the data, run this instead of the deploy:\n  ${INSTEAD.moveData}`;
   return [
     ...owners.flatMap((owner) =>
       adviceFor(

@@ -18,6 +18,3 @@ export const MIGRATION_VARIABLE = "mesos_migration";
 
 /** `running` lets a plan pass the gate. With `done`, a plan that replaces the gate also records the present format. */
 export type MigrationPhase = "running" | "done";
-
-/** Begins the gate's refusal. Terraform gives a failed condition no code, so commands look for this text. */
-export const OLD_FORMAT_ERROR = "An earlier release of cdktf-mesos has deployed the cluster";

@@ -11,6 +11,8 @@ export interface ResourceMetadata {
   readonly installs?: InstalledTask;
   /** It runs the job of this name during a deploy. */
   readonly runs?: string;
+  /** It installs the job that backs up the volume in this folder. */
+  readonly backsUp?: string;
   /** It checks whether the backup of this name can work. */
   readonly checks?: string;
   /** It repeats the uploads in these folders, if a failure has undone them. */
@@ -27,10 +29,12 @@ export interface ResourceMetadata {
   readonly uploadFolder?: string;
   /** It refuses every plan, because `artifactFolder` is missing or damaged. */
   readonly lacksArtifacts?: true;
+  /** It opens a published port on a load balancer. */
+  readonly isPublishedPort?: true;
   /** It builds an image from a folder. */
   readonly image?: BuiltImage;
-  /** It uploads the amendments to a master. Only those that name other tasks are listed. */
-  readonly amendments?: readonly RelatedTasks[];
+  /** It uploads these amendments to a master. */
+  readonly amendments?: readonly AmendmentEntry[];
   /** It declares the aliases of all applications on the masters. */
   readonly declaresAliases?: true;
   /** It records which variables the Compose application with these tasks has. */
@@ -74,8 +78,11 @@ export interface BuiltImage {
   readonly tasks: readonly string[];
 }
 
-/** A service or job, and the others that it restarts or shares a volume with. */
-export interface RelatedTasks {
+/** The amendment of a service or job. */
+export interface AmendmentEntry {
   readonly task: string;
+  /** The others that it restarts or shares a volume with. */
   readonly related: readonly string[];
+  /** Its line in `AMENDMENTS_FILE`, with the line break. */
+  readonly line: string;
 }

@@ -6,6 +6,12 @@ export const ROUTER_HEALTH_PATH = "/.well-known/cdktf-mesos/health";
 /** Every router answers here, whatever a route's `cidrs` are. A request for its health would make it expect a load balancer. */
 export const STATE_PATH = "/.well-known/cdktf-mesos/state";
 
+/** Header of each answer at `STATE_PATH`, with the id of the router's replicas. */
+export const REPLICAS_HEADER = "x-replicas";
+
+/** Header that distinguishes a router's 404 from an application's. */
+export const NO_ROUTE_HEADER = "x-no-route";
+
 /** The monitoring and `status` warn this many days before a certificate expires. */
 export const CERTIFICATE_DAYS = 14;
 

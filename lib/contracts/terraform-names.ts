@@ -36,8 +36,5 @@ export function exactSecret(expression: string): string {
   return `lookup(var.${EXACT_SECRETS}, base64encode(${expression}), base64encode(${expression}))`;
 }
 
-/** Begins each error about a missing or wrong secret. Terraform gives a failed condition no code, so `recover` looks for this text. */
-export const SECRET_ERROR = "The passwords of the cluster";
-
-/** The demo shop's output with its services, which is for scripts. A user's own output may have the same name. */
-export const SERVICES_OUTPUT = { name: "services", description: "Names of the services" };
+/** The comment `//` of an output that is only for scripts, so that a deploy does not print it. */
+export const FOR_SCRIPTS = "mesos_for_scripts";

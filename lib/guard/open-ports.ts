@@ -1,7 +1,7 @@
 import { parseNetwork } from "../contracts/ipv4";
 import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../contracts/ports";
-import { PUBLISHED_RULE } from "../mesos/access/routes/published-ports";
 import { type Block, blocksOf, type Configuration, type Resource } from "./configuration";
+import { METADATA_KEY, type ResourceMetadata } from "../contracts/resource-metadata";
 
 /** Ports for administrators, or for traffic inside a cluster. */
 interface InnerPorts {
@@ -42,11 +42,8 @@ function ingressesOf({ type, block }: Resource): Block[] {
 
 /** Such a rule is one of a load balancer, and leads to a task instead of the agent's name server. */
 function isPublishedDns({ block }: Resource): boolean {
-  return (
-    String(block.description).startsWith(PUBLISHED_RULE) &&
-    block.from_port === DNS_PORT &&
-    block.to_port === DNS_PORT
-  );
+  const metadata = (block["//"] as Record<string, ResourceMetadata> | undefined)?.[METADATA_KEY];
+  return metadata?.isPublishedPort === true && block.from_port === DNS_PORT && block.to_port === DNS_PORT;
 }
 
 /** Networks written in a rule, in its expressions, or in the defaults of the variables that it uses. */

@@ -1,7 +1,7 @@
 /** Checks of single values. Each throws a `ValidationError` with the property, the rule and the value. */
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
-import { ValidationError } from "../errors";
+import { PropertyError } from "../errors";
 
 /** A value in a message. The text of a token would mean nothing to the user. */
 export function shown(value: unknown): string {
@@ -15,7 +15,7 @@ export function shown(value: unknown): string {
  */
 export function invalid(scope: IConstruct, property: string, rule: string, value: unknown, fix?: string) {
   const advice = fix === undefined ? "" : `; ${fix}`;
-  return new ValidationError(scope, `'${property}' must ${rule}, got ${shown(value)}${advice}`);
+  return new PropertyError(scope, property, `must ${rule}, got ${shown(value)}${advice}`);
 }
 
 /**
@@ -91,7 +91,7 @@ export function validateWholeNumber(
   validateKnownNumber(scope, property, value);
   if (Number.isInteger(value) && value >= first && value <= last) return;
   const rule = `a whole number from ${first} to ${last}`;
-  throw new ValidationError(scope, `'${property}' must be ${rule}, got ${value}`);
+  throw new PropertyError(scope, property, `must be ${rule}, got ${value}`);
 }
 
 /** Refuses a list that is too long. @param unit like `names` */
@@ -104,7 +104,7 @@ export function validateCount(
 ): void {
   if (length <= most) return;
   const rule = unit ? `have at most ${most} ${unit}` : `be at most ${most}`;
-  throw new ValidationError(scope, `'${property}' must ${rule}, got ${length}${fix ? `; ${fix}` : ""}`);
+  throw new PropertyError(scope, property, `must ${rule}, got ${length}${fix ? `; ${fix}` : ""}`);
 }
 
 /** Retention periods that CloudWatch accepts, in days. */
@@ -120,8 +120,9 @@ const DAYS = [
 export function validateRetentionDays(scope: IConstruct, property: string, days: number): void {
   validateKnownNumber(scope, property, days);
   if (DAYS.includes(days)) return;
-  throw new ValidationError(
+  throw new PropertyError(
     scope,
-    `'${property}' must be one of CloudWatch's retention periods in days (${DAYS.join(", ")}), got ${days}`,
+    property,
+    `must be one of CloudWatch's retention periods in days (${DAYS.join(", ")}), got ${days}`,
   );
 }

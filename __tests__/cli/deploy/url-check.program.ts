@@ -15,6 +15,7 @@ import { makeCertificate } from "../../../simulation/lab/certificate";
 import { encode, NXDOMAIN } from "../../../simulation/mesos/dns/dns-server";
 import { joinSockets } from "../../../simulation/project/forward-port";
 import { writeProject } from "../../compose/projects";
+import { NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 const [CLUSTER, OLD_SERVER, CDN] = ["192.0.2.1", "192.0.2.2", "192.0.2.3"];
 const RECORDS: Record<string, string[]> = {
@@ -24,22 +25,22 @@ const RECORDS: Record<string, string[]> = {
   "cdn.test": [CDN],
   "both.test": [CLUSTER, "2001:db8::1"],
 };
-const ANSWERS: Record<string, [number, string]> = {
-  "/.well-known/cdktf-mesos/state": [200, "router 1 2 3\n"],
+const ANSWERS: Record<string, [number, string, http.OutgoingHttpHeaders?]> = {
+  "/.well-known/cdktf-mesos/state": [200, "router 1 2 3\n", { [REPLICAS_HEADER]: "none" }],
   "/private": [403, "<h1>403 Forbidden</h1>\nRequest forbidden by administrative rules."],
   "/login": [403, "Please log in"],
   "/away": [302, ""],
   "/large": [200, "a".repeat(1_000_000)],
   "/down": [503, ""],
-  "/pending": [404, "No application has this address.\n"],
+  "/pending": [404, "No application has this address.\n", { [NO_ROUTE_HEADER]: 1 }],
 };
 
 const requested: string[] = [];
 const router: http.RequestListener = ({ url = "", headers }, response) => {
   requested.push(`${headers.host}${url}`);
-  const [status, body] = ANSWERS[url] ?? [200, "page"];
+  const [status, body, own] = ANSWERS[url] ?? [200, "page"];
   if (url === "/crash") response.destroy();
-  else response.writeHead(status, { Location: "/down" }).end(body);
+  else response.writeHead(status, { Location: "/down", ...own }).end(body);
 };
 const certificate = makeCertificate(["blog.test", "old.test", "cdn.test"], writeProject({}));
 const TRUST = ["--cacert", join(writeProject({ ca: certificate.cert }), "ca")];

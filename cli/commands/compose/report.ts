@@ -102,9 +102,7 @@ function data({ services }: Inspection): string[] {
 }
 
 function secrets({ services }: Inspection): string[] {
-  const shown = (secret: string) =>
-    secret.replace(/^word ([A-Z]+)_\d+$/, (_, key: string) => `a part of ${key.toLowerCase()}`);
   return services.flatMap(({ name, secrets: names }) =>
-    names.length === 0 ? [] : `${name}: ${[...new Set(names.map(shown))].join(", ")}`,
+    names.length === 0 ? [] : `${name}: ${names.join(", ")}`,
   );
 }

@@ -69,8 +69,7 @@ function isPending(from: DeployedVolume, to: DeployedVolume, record: StateResour
   }
   // An interrupted apply has begun to replace the record. A folder is in place by then.
   if (record === undefined || record.tainted) return from.disk !== undefined && from.agent !== to.agent;
-  const { host, place = "" } = record.values.input as { host?: string; place?: string };
-  const live = host ?? place.replace(/.* on /, "");
+  const { host: live } = record.values.input as { host: string };
   if (live === to.agent) return false;
   if (live === from.agent) return true;
   throw new Error(`the move of ${from.name} to ${live} is not finished; declare it there, and deploy first`);

@@ -19,10 +19,10 @@ import { type Task, tasksOf } from "../../deploy/summary/tasks";
 import { referenceOf, stepsIn, type Template } from "../../../client/stacks/template";
 import type { StateResource } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
-import { SECRET_ERROR } from "../../../lib/contracts/terraform-names";
 import { progress } from "../../../client/terminal/print";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { Losses } from "./losses";
+import { ERROR_CODES } from "../../../lib/contracts/condition-marks";
 
 /** A synthesized stack. */
 export type Stack = Pick<PlannedStack, "folder" | "template">;
@@ -147,8 +147,8 @@ function mountsOf({ spec }: Task, { folder }: DeployedVolume): VolumeSpec[] {
   return spec.volumes?.filter((mount) => mount.folder === folder) ?? [];
 }
 
-function backsUp({ spec }: Task, { folder }: DeployedVolume): boolean {
-  return spec.agentResource !== undefined && spec.command?.[1] === folder;
+function backsUp({ resource }: Task, { folder }: DeployedVolume): boolean {
+  return resource.metadata.backsUp === folder;
 }
 
 /**
@@ -167,8 +167,7 @@ export async function forgetLostSecret(
   try {
     await runner.plan(false, signal, [record.address]);
   } catch (error) {
-    if (!(error instanceof TerraformFailure && new RegExp(`^\\W*${SECRET_ERROR} `, "m").test(error.message)))
-      throw error;
+    if (!(error instanceof TerraformFailure && error.hasCode(ERROR_CODES.wrongSecret))) throw error;
     progress("the cluster's secret is lost too, so Mesos gets new passwords");
     await runner.read("state", "rm", record.address);
   }

@@ -3,7 +3,7 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 import { runLine } from "../../../client/cluster/wait-lines";
-import { NOT_RUN } from "../../../simulation/mesos/task/not-run";
+import { NOT_RUN } from "../../../lib/contracts/script-lines";
 import { COMMAND } from "../../../client/terminal/command-name";
 import { print, progress } from "../../../client/terminal/print";
 

@@ -16,12 +16,10 @@ import { knownCause } from "./known-causes";
 import { lossAdvice } from "./lost-hosts";
 import type { Cause, FailedCommand } from "./cause";
 import { scriptCause, scriptOutputs } from "./script-cause";
+import { ERROR_CODES, INSTEAD } from "../../../lib/contracts/condition-marks";
 
 /** Number of failed scripts whose output is shown. The others get one line each. */
 const DETAILED = 5;
-
-/** The last line of a refusal that names a command to run instead of the deploy. */
-const INSTEAD = /^\s*(npx cdktf-mesos (?:move-volume|add-masters|move-data --with-edits))$/;
 
 /** The command line that has failed, and its project. */
 export interface Invocation {
@@ -130,11 +128,14 @@ function otherCause(error: Diagnostic, roles: Roles): Cause {
   const { summary, address, place, values, detail } = error;
   if (isCondition(error)) {
     const [text = summary, ...details] = detail.filter(
-      (line) => !line.startsWith("This was checked by the validation rule"),
+      (line) =>
+        !line.startsWith("This was checked by the validation rule") &&
+        !Object.values(ERROR_CODES).includes(line),
     );
     const variable = summary.endsWith("variable") ? /^var\.([\w-]+)/.exec(values[0] ?? "")?.[1] : undefined;
+    const last = details.at(-1)?.trim() ?? "";
     return {
-      only: INSTEAD.exec(details.at(-1) ?? "")?.slice(1),
+      only: Object.values(INSTEAD).includes(last) ? [last] : undefined,
       text: variable === undefined || text.includes(variable) ? text : `${variable}: ${text}`,
       details,
     };

@@ -7,7 +7,7 @@
 import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
 import { DEPLOY_ID, PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
 import { sha256 } from "../../../lib/contracts/hash";
-import type { BuiltImage, RelatedTasks } from "../../../lib/contracts/resource-metadata";
+import type { BuiltImage, AmendmentEntry } from "../../../lib/contracts/resource-metadata";
 import { metadataOf } from "../../../client/stacks/resource-metadata";
 import {
   changeSteps,
@@ -107,7 +107,7 @@ export function stackPart(
       teardown.cluster === change.cluster ? name : [],
     );
     limitDataRecord(block, change, [...names, ...removed]);
-    if (hasPending && amendments) limitAmendments(block, change, withRelated(names, amendments));
+    if (hasPending && amendments) limitAmendments(block, change, amendments, names);
     if (hasPending && declaresAliases) limitAliases(block, included);
     if (leaving.some(({ teardown }) => teardown === change)) limitBuilds(block, images.filter(isUsed));
     else limitTeardown(block, change, names);
@@ -171,22 +171,20 @@ function markAsPartial(block: Block): void {
   );
 }
 
-/** Adds the tasks that share a volume with these, or restart them. Their amendments must change together. */
-function withRelated(names: readonly string[], amendments: readonly RelatedTasks[]): string[] {
-  const others = amendments.filter(({ related }) => related.some((name) => names.includes(name)));
-  return [...names, ...others.map(({ task }) => task)];
-}
-
 /** Leaves the links and the protection of other tasks as the masters have them. Another trigger makes the next deploy upload the rest. */
-function limitAmendments(block: Block, change: Change, names: readonly string[]): void {
-  const concerns = (line: string) => names.some((name) => line.startsWith(`${name} `));
-  for (const file of provisionersIn(block, "file")) {
-    if (!String(file.destination).endsWith(AMENDMENTS_FILE)) continue;
-    const content = `${String(file.content).split("\n").filter(concerns).join("\n")}\n`;
-    Object.assign(file, { content });
-    if (changedTriggers(change).includes("amendments") || isTainted(change))
-      Object.assign(block.triggers as Block, { amendments: `part-${sha256(content)}` });
-  }
+function limitAmendments(
+  block: Block,
+  change: Change,
+  all: readonly AmendmentEntry[],
+  names: string[],
+): void {
+  // The amendments of tasks that share a volume with these, or restart them, must change together.
+  const kept = all.filter(({ task, related }) => [task, ...related].some((name) => names.includes(name)));
+  const content = kept.map(({ line }) => line).join("") || "\n";
+  for (const file of provisionersIn(block, "file"))
+    if (String(file.destination).endsWith(AMENDMENTS_FILE)) Object.assign(file, { content });
+  if (changedTriggers(change).includes("amendments") || isTainted(change))
+    Object.assign(block.triggers as Block, { amendments: `part-${sha256(content)}` });
 }
 
 /** Keeps a task that has left the code, and leaves out a new one that is not named. */

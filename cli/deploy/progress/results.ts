@@ -1,4 +1,4 @@
-import { SERVICES_OUTPUT } from "../../../lib/contracts/terraform-names";
+import { FOR_SCRIPTS } from "../../../lib/contracts/terraform-names";
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import {
   DESCRIBING_OUTPUTS,
@@ -161,11 +161,8 @@ export class Results {
 /** Names of the outputs that the user has declared, and that are not sensitive. */
 export function ownOutputNames({ output = {} }: Template): string[] {
   const ofApp = hasDeclared(output) ? DESCRIBING_OUTPUTS : [];
-  return Object.entries(output as Record<string, { sensitive?: boolean; description?: string }>)
+  return Object.entries(output as Record<string, { sensitive?: boolean; "//"?: unknown }>)
     .filter(([name, { sensitive }]) => !sensitive && !INTERNAL.test(name) && !ofApp.includes(name))
-    .filter(
-      ([name, { description }]) =>
-        name !== SERVICES_OUTPUT.name || description !== SERVICES_OUTPUT.description,
-    )
+    .filter(([, block]) => block["//"] !== FOR_SCRIPTS)
     .map(([name]) => name);
 }

@@ -1,6 +1,6 @@
 /** Finds out why a URL does not work from this computer. */
 import { BlockList, isIPv4 } from "node:net";
-import { STATE_PATH } from "../../../lib/contracts/router";
+import { NO_ROUTE_HEADER, REPLICAS_HEADER, STATE_PATH } from "../../../lib/contracts/router";
 import type { Network, Reply } from "./network";
 import { isLimited, type Page, type Site } from "./site";
 
@@ -21,7 +21,7 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   const isOwnName = !site.fronts.some((one) => new URL(one).hostname === target.hostname);
   const [reply, state] = await Promise.all([network.request(url), probe(target.origin, network)]);
   if (isInternal(target, site) && (is(reply, "unresolved") || is(reply, "unreachable"))) return INTERNAL;
-  const isRouter = /\r\n\r\n(?:router \S+ |This router closes)/.test(state.text);
+  const isRouter = hasHeader(state.text, REPLICAS_HEADER);
   if (isRouter && site.proxy !== undefined) {
     const address = (await site.ownAddress()) ?? "your address";
     return [`The cluster's router answers in place of ${site.proxy}. Check that portCidrs has ${address}.`];
@@ -58,6 +58,10 @@ function is({ code = 0, status }: Reply, failure: keyof typeof CURL): boolean {
   return status === undefined && CURL[failure].includes(code);
 }
 
+function hasHeader(reply: string, name: string): boolean {
+  return reply.toLowerCase().includes(`\r\n${name}:`);
+}
+
 /** It sends nothing secret, and must get through before there is a certificate. */
 function probe(origin: string, network: Network): Promise<Reply> {
   return network.request(`${origin}${STATE_PATH}`, ["--insecure"]);
@@ -72,7 +76,7 @@ async function answerCauses({ status = 0, text }: Reply, site: Site): Promise<st
       `The route's cidrs do not allow this computer (status 403). To open it from here, add ${address} to them.`,
     ];
   }
-  if (status === 404 && text.includes("No application has this address."))
+  if (status === 404 && hasHeader(text, NO_ROUTE_HEADER))
     return [`The router does not have this route (status 404); see ${STATUS}.`];
   return status >= 500 ? [`It answers with status ${status}; see ${STATUS}, and the service's logs.`] : [];
 }

@@ -5,6 +5,7 @@ import { defaultSettings, type Settings } from "../settings/settings";
 import { SETTING_NAMES, type SettingName, variableName } from "../settings/schema";
 import { keepValue } from "../../private/kept-value";
 import { machineImageOf } from "../settings/choices";
+import { INSTEAD } from "../../contracts/condition-marks";
 
 type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
@@ -98,7 +99,7 @@ export function compareWithCluster(
           errorMessage:
             `masterCount is ${settings.masterCount}, but the cluster has \${${masters}}. ` +
             keepLine("masterCount", `\${${masters}}`) +
-            "\n\nThe only possible change is from one master to three. For that, set masterCount to 3, and run:\n  npx cdktf-mesos add-masters",
+            `\n\nThe only possible change is from one master to three. For that, set masterCount to 3, and run:\n  ${INSTEAD.addMasters}`,
         },
         rolesCheck(settings, cluster),
         ...defaults.map((name) => {

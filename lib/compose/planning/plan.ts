@@ -31,6 +31,8 @@ export interface PlannedService extends MountedService, ServiceRoutes {
 
   /** The values of its secret variables. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** The secret words as a report shows them, by their names. */
+  readonly wordTitles: ReadonlyMap<string, string>;
   /** Those of its secret texts that are written in the Compose file itself. */
   readonly literals: ReadonlySet<string>;
 
@@ -107,7 +109,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
     const files = grantedFiles(service, secrets, read);
-    const hidden = { secrets: secrets.values, literals: secrets.literals };
+    const hidden = { secrets: secrets.values, literals: secrets.literals, wordTitles: secrets.wordTitles };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
   return withRestrictions(withImageVolumes(planned, uses, options.volume), project, options.isProtected);

@@ -30,6 +30,8 @@ export class ServiceSecrets {
   public readonly environment = new Map<string, string>();
   /** The values of its secret variables, including those that stand for words. */
   public readonly values = new Map<string, string>();
+  /** The secret words as a report shows them, by their names. */
+  public readonly wordTitles = new Map<string, string>();
   /** The secret texts that are written in the Compose file itself. */
   public readonly literals = new Set<string>();
   /** By template, which all words of a command share. */
@@ -77,6 +79,7 @@ export class ServiceSecrets {
       if (word === "" || !isSecret) return word;
       const name = `${WORD_PREFIX}${String(path[0]).toUpperCase()}_${index + 1}`;
       this.values.set(name, word);
+      this.wordTitles.set(name, `a part of ${path[0]}`);
       return wordReference(name);
     });
   }

@@ -5,10 +5,11 @@
  * of variables, and saving a secret changes no live cluster. The checksum has 32 bits of the hash of 256 random ones, and reveals nothing.
  */
 import { dependable, TerraformLocal } from "cdktf";
-import { CHECKSUMS, SECRET_ERROR, SECRETS } from "../../contracts/terraform-names";
+import { CHECKSUMS, SECRETS } from "../../contracts/terraform-names";
 import type { TerraformData } from "../../private/terraform-data";
 import { addCheck, ignoreChanges } from "../../private/kept-value";
 import { stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
+import { ERROR_CODES } from "../../contracts/condition-marks";
 
 /** The first fix for a missing secret, if the masters keep it. */
 export const FETCH_ADVICE =
@@ -35,10 +36,10 @@ export function changedSecret(
   record.addOverride("triggers_replace", `\${try(reverse(${own})[0][0], null)}`);
   ignoreChanges(record, "triggers_replace");
   const errorMessage =
-    `${SECRET_ERROR} ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
+    `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
     `Copy the lines ${SECRETS} ` +
     `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
-    "the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.";
+    `the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.\n\n${ERROR_CODES.wrongSecret}`;
   addCheck(
     record,
     "postcondition",

@@ -6,6 +6,7 @@
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
+import { NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 /** All that a configuration depends on, apart from the routes. */
 export interface ProxySettings {
@@ -23,7 +24,7 @@ export interface ProxySettings {
 /** A line has at most 64 words. */
 const VALUES_PER_LINE = 50;
 
-const NAME_REPLICAS = "hdr X-Replicas %[var(proc.replicas)]";
+const NAME_REPLICAS = `hdr ${REPLICAS_HEADER} %[var(proc.replicas)]`;
 
 /** CGI would turn the header `Proxy` into the variable `HTTP_PROXY`: https://httpoxy.org */
 const FORWARDED = `  http-request del-header Forwarded
@@ -41,7 +42,7 @@ const DROP_CLAIMS =
 const NO_ROUTE = `  default_backend none
 
 backend none
-  http-request return status 404 content-type text/plain string "No application has this address.\\n"`;
+  http-request return status 404 content-type text/plain string "No application has this address.\\n" hdr ${NO_ROUTE_HEADER} 1`;
 
 /** Mesos checks the health. With all routers asking all replicas, a large cluster would be busy with checks. */
 const CHECKS =

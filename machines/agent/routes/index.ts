@@ -6,6 +6,7 @@ import type { HaproxyState } from "./haproxy";
 import { routerPaths, STATE_PATH } from "./paths";
 import { requestCounts, withoutRequests } from "./requests";
 import { RoutesFollower } from "./routes-follower";
+import { REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 const ANSWER_MS = 2000;
 
@@ -47,7 +48,7 @@ export function askHaproxy(connection: RequestOptions): Promise<HaproxyState | u
       response.on("data", (part) => (body += part)).on("error", () => finish());
       response.on("end", () => {
         const configuration = /^router (\S+) /.exec(body)?.[1];
-        const replicas = response.headers["x-replicas"] as string | undefined;
+        const replicas = response.headers[REPLICAS_HEADER] as string | undefined;
         finish(replicas ? { configuration, replicas } : undefined);
       });
     }).on("error", () => finish());

@@ -3,8 +3,8 @@ import { IMAGE_VARIABLE, type ImageSettings } from "../../../lib/contracts/image
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
-import { NOT_RUN } from "./not-run";
 import { type Argv, taskArgv, taskEnvironment } from "./task-command";
+import { NOT_RUN } from "../../../lib/contracts/script-lines";
 
 /** Beginning of the repositories of which every image has a stand-in. */
 const SOCK_SHOP = "weaveworksdemos/";
@@ -92,6 +92,6 @@ function placeholderCommand(task: TaskInfo): CommandInfo {
     port ? String(port) : [],
   );
   if (limit === undefined && name !== RUN_BY_HAND) return { shell: false, arguments: [...new Set(ports)] };
-  const value = name === RUN_BY_HAND ? `echo '${NOT_RUN}' >&2; exit 2` : `echo '${NOT_RUN}'`;
-  return { shell: true, value };
+  const echo = `echo '${NOT_RUN} this image is simulated; to run its command, give the image by --image'`;
+  return { shell: true, value: name === RUN_BY_HAND ? `${echo} >&2; exit 2` : echo };
 }

@@ -9,6 +9,7 @@ import { isLoggedIn, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
 import { findRoute, parseRoutes, type Route, targetsOf } from "./routes";
+import { NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
@@ -125,7 +126,8 @@ export class Router {
     const own = OWN_PATH.exec(url)?.[1];
     if (own !== undefined) return this.answerItself(own, id, response);
     const route = findRoute(routes, meantHost(routes, headers.host ?? ""), url);
-    if (route === undefined) return plain(response, 404, "No application has this address.");
+    if (route === undefined)
+      return plain(response.setHeader(NO_ROUTE_HEADER, 1), 404, "No application has this address.");
     response.once("finish", () => {
       const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
       answers.set(key, (answers.get(key) ?? 0) + 1);
@@ -141,7 +143,7 @@ export class Router {
 
   private answerItself(own: string, id: string, response: http.ServerResponse): void {
     const [time = "0", replicas = "none"] = this.read("state")?.match(/\S+/g) ?? [];
-    response.setHeader("X-Replicas", replicas);
+    response.setHeader(REPLICAS_HEADER, replicas);
     if (this.read("closes") !== undefined) return plain(response, 503, "This router closes.");
     if (own === "health") {
       this.checked = Date.now();

@@ -2,7 +2,7 @@ import { Testing } from "cdktf";
 import type { VolumeProps } from "../../../../lib";
 import { volumesIn } from "../../../../client/cluster/volumes/deployed-volumes";
 import { movesOf } from "../../../../cli/commands/move-volume/rules";
-import { referenceOf, type Template } from "../../../../client/stacks/template";
+import { resourcesOf, referenceOf, type Template } from "../../../../client/stacks/template";
 import { testCluster, testStack } from "../../../support/stacks";
 
 function declare(props: VolumeProps): Template {
@@ -23,8 +23,7 @@ const resource = (address = "", values = {}) => ({
   mode: "managed",
   type: address.replace(/\..*/, ""),
 });
-const record = (agent: string) =>
-  resource(referenceOf(VOLUME?.id), { input: { place: `a disk on ${agent}` } });
+const record = (agent: string) => resource(referenceOf(VOLUME?.id), { input: { host: agent } });
 const disk = (zone: string) => resource(VOLUME?.disk?.address, { availability_zone: zone });
 const MACHINE = resource("aws_instance.a", { availability_zone: "b", tags: { Name: "demo-agent-2" } });
 const [OLD, NEW] = [record("agent-1"), record("agent-2")];
@@ -34,9 +33,14 @@ describe("the move of a volume", () => {
     expect(JSON.stringify(FOLDER)).toContain("npx cdktf-mesos move-volume");
   });
 
+  it.each([FOLDER, DISK])("starts from the agent in the volume's record (%#)", (template) => {
+    const address = referenceOf(deployed(template)[0]?.id);
+    const found = resourcesOf(template, "terraform_data").find((one) => one.address === address);
+    expect(found?.args.input).toMatchObject({ host: "agent-2" });
+  });
+
   it.each([
     ["copies a folder", FOLDER, [OLD, MACHINE], { way: "copy", lacksMachine: false, lacksDisk: false }],
-    ["copies one of a host", FOLDER, [{ ...OLD, values: { input: { host: "agent-1" } } }], { way: "copy" }],
     ["attaches a disk in its zone", DISK, [OLD, MACHINE, disk("b")], { way: "attach" }],
     [
       "takes a snapshot for another zone",

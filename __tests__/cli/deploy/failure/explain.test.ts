@@ -267,3 +267,9 @@ it.each(["move-volume", "add-masters"])(
     expect(text.split("Next:\n")[1]).toBe(`  npx cdktf-mesos ${name}`);
   },
 );
+
+it("leaves out the code of a condition, which is for commands", () => {
+  const text = explanation(error("Resource postcondition failed", "It is too old.\n\n[old-format]"));
+
+  expect(text).toContain("It is too old.\n\nNext:");
+});

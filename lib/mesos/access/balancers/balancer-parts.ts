@@ -1,3 +1,4 @@
+import type { TerraformResource } from "cdktf";
 import { Lb as AwsLb, type LbConfig as AwsLbConfig } from "@cdktf/provider-aws/lib/lb";
 import type { LbTargetGroupHealthCheck as AwsHealthCheck } from "@cdktf/provider-aws/lib/lb-target-group";
 import type { Route53RecordConfig as AwsRecordConfig } from "@cdktf/provider-aws/lib/route53-record";
@@ -61,8 +62,8 @@ export class BalancerParts {
     cidrs: string[],
     description: string,
     ipProtocol = "tcp",
-  ): void {
-    ingressFromCidrs(this.scope, `${id}FromCidrs`, cidrs, {
+  ): TerraformResource {
+    return ingressFromCidrs(this.scope, `${id}FromCidrs`, cidrs, {
       securityGroupId: this.groupId,
       ipProtocol,
       fromPort: port,

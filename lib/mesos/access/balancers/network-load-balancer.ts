@@ -16,6 +16,7 @@ import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { ClusterPort } from "../routes/published-ports";
 import { shown, validateForm, validateIdentifier } from "../../../private/value-checks";
+import { withMetadata } from "../../../private/with-metadata";
 
 /** Properties for `NetworkLoadBalancer`. */
 export interface NetworkLoadBalancerProps {
@@ -128,7 +129,8 @@ export class NetworkLoadBalancer extends Construct {
   /** AWS allows one listener for each number, so TCP and UDP share it. Only pure TCP has the settings that are reset here. */
   #publish({ id, port, protocol, cidrs, why }: ClusterPort): void {
     const agentPort = port === DNS_PORT ? BALANCED_DNS_PORT : port;
-    this.#parts.allowFromCidrs(id, port, cidrs, why, protocol);
+    const rule = this.#parts.allowFromCidrs(id, port, cidrs, why, protocol);
+    withMetadata(rule, () => ({ isPublishedPort: true }));
     this.#parts.allowToAgents(id, agentPort, protocol);
     const shared = this.#ports.get(port);
     const { listener, targets } = shared ?? this.#listen(`Published-${port}`, port, agentPort);

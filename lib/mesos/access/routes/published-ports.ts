@@ -17,9 +17,6 @@ export interface ClusterPort extends Forwarding {
   readonly why: string;
 }
 
-/** Start of the description of each rule for a published port. */
-export const PUBLISHED_RULE = "a published port of the task ";
-
 /** The published ports of a cluster's tasks, which firewalls and load balancers follow. */
 export class PublishedPorts {
   public readonly all: ClusterPort[] = [];
@@ -53,7 +50,13 @@ export class PublishedPorts {
     for (const forwarding of forwardings(spec)) {
       this.refuseTaken(scope, forwarding);
       const id = `Published-${forwarding.protocol}-${forwarding.port}`;
-      const port = { ...forwarding, taskName, path: scope.node.path, id, why: PUBLISHED_RULE + taskName };
+      const port = {
+        ...forwarding,
+        taskName,
+        path: scope.node.path,
+        id,
+        why: `a published port of the task ${taskName}`,
+      };
       this.all.push(port);
       for (const visit of this.visitors) visit(port);
     }

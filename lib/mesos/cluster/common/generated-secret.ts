@@ -7,7 +7,6 @@
  */
 import { dependable, Fn, type LocalExecProvisioner, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
-import { SECRET_ERROR } from "../../../contracts/terraform-names";
 import { markNewCluster } from "../../../private/new-cluster-mark";
 import type { TerraformData } from "../../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
@@ -18,6 +17,7 @@ import type { SecretSource } from "../../node/node-secrets";
 import { savedKeySecret } from "./key-secret";
 import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile, secretName } from "./secret-files";
 import { addCheck } from "../../../private/kept-value";
+import { ERROR_CODES } from "../../../contracts/condition-marks";
 
 /**
  * Terraform expression for the secret that a cluster has in the project's folder; empty if it has none. A plan is refused if the source
@@ -49,9 +49,9 @@ export function generatedSecret(
     record,
     "postcondition",
     `!${isNeeded} || ${generatedAt("self")} != ""${orFetched}`,
-    `${SECRET_ERROR} ${clusterName} come from a generated secret, and ${secretName(clusterName, "self")} is missing or has another one. ${advice}` +
+    `The passwords of the cluster ${clusterName} come from a generated secret, and ${secretName(clusterName, "self")} is missing or has another one. ${advice}` +
       `Copy ${COPY_ADVICE}. ` +
-      `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.`,
+      `If you deployed with a cluster secret of your own, set that again. If the secret is lost, ${NEW_PASSWORDS}.\n\n${ERROR_CODES.wrongSecret}`,
   );
   const secrets = [generatedAt(address)];
   if (fetched === undefined) {
@@ -62,9 +62,9 @@ export function generatedSecret(
       record,
       "postcondition",
       `${needsNoKey("self")} || can(${keyIn(keyFile("self"))})${orFetched}`,
-      `${SECRET_ERROR} ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
+      `The passwords of the cluster ${clusterName} are derived from its private key file, which is now missing, has a passphrase, or is ` +
         `a public key. ${advice}Put back a copy of the original file; removing the passphrase again would give other passwords. To go on with ` +
-        `a passphrase or an ssh-agent, ${NEW_PASSWORDS}.`,
+        `a passphrase or an ssh-agent, ${NEW_PASSWORDS}.\n\n${ERROR_CODES.wrongSecret}`,
     );
   }
   return new TerraformLocal(record, "Generated", `\${join("", [${secrets.join(", ")}])}`).asString;

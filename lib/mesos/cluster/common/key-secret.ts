@@ -4,13 +4,13 @@
  * The first apply saves it in the project, and the state gets 32 bits of its hash. A clone without the file needs only the first key.
  */
 import { dependable, TerraformLocal } from "cdktf";
-import { SECRET_ERROR } from "../../../contracts/terraform-names";
 import { TerraformData } from "../../../private/terraform-data";
 import { clusterSecret } from "../../node/node-secrets";
 import { inLayout } from "../../ssh/key-text";
 import { localStep, stepCondition } from "../../ssh/step";
 import { keyIn } from "../../ssh/private-key";
 import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile } from "./secret-files";
+import { ERROR_CODES } from "../../../contracts/condition-marks";
 
 /** The SSH key of a deploy. */
 export interface DeployKey {
@@ -39,9 +39,9 @@ export function savedKeySecret(record: TerraformData, clusterName: string, key: 
   };
   const hasSource = `self.triggers_replace == "" ? false : (${current} == self.triggers_replace || ${saved("self")} != "")`;
   const errorMessage =
-    `${SECRET_ERROR} ${clusterName} are derived from the private key file of its first deploy, and this deploy has another key, or one ` +
+    `The passwords of the cluster ${clusterName} are derived from the private key file of its first deploy, and this deploy has another key, or one ` +
     `that it cannot read. Use the original key file, or copy ${COPY_ADVICE}. "Change the SSH key" in docs/operations.md ` +
-    `shows how to compute that from the original key. If both are lost, ${NEW_PASSWORDS}.`;
+    `shows how to compute that from the original key. If both are lost, ${NEW_PASSWORDS}.\n\n${ERROR_CODES.wrongSecret}`;
   const resource = new TerraformData(record, "KeySecret", {
     lifecycle: {
       ignoreChanges: ["triggers_replace"],

@@ -7,6 +7,7 @@ import { keepAttribute } from "../../../private/kept-value";
 import { TerraformData } from "../../../private/terraform-data";
 import { plural } from "../../../contracts/plural";
 import { stackVariable, OPTIONAL_TEXT } from "../../../private/shared-children";
+import { INSTEAD } from "../../../contracts/condition-marks";
 
 /** Properties for `MasterCount`. */
 export interface MasterCountProps {
@@ -119,7 +120,7 @@ export class MasterCount extends Construct {
           ];
     const other =
       masterCount === 3
-        ? "To go from one master to three, make no other edit, and run:\n  npx cdktf-mesos add-masters"
+        ? `To go from one master to three, make no other edit, and run:\n  ${INSTEAD.addMasters}`
         : "A cluster can only go from one master to three; for another number, create a second cluster.";
     return `${path}: ${declared}, but the cluster has ${deployed}, and a deploy cannot change the number of masters. ${fix} ${other}`;
   }

@@ -1,5 +1,5 @@
 import type { IConstruct } from "constructs";
-import { ValidationError } from "../../../errors";
+import { PropertyError } from "../../../errors";
 import type { AgentPool } from "../placement/agent-pool";
 import { capacityProblems, tooLarge } from "../placement/capacity";
 import type { Demand } from "../placement/demand";
@@ -42,9 +42,10 @@ export class DeclaredTasks {
   public add(scope: IConstruct, spec: TaskSettings, runsOnDeploy?: boolean): void {
     const [list, property] = runsOnDeploy === undefined ? [this.tasks, "taskName"] : [this.jobs, "jobName"];
     if (this.names.has(spec.taskName)) {
-      throw new ValidationError(
+      throw new PropertyError(
         scope,
-        `'${property}' must be unique on the cluster, got ${JSON.stringify(spec.taskName)} again`,
+        property,
+        `must be unique on the cluster, got ${JSON.stringify(spec.taskName)} again`,
       );
     }
     requireGroup(scope, this.agents, spec.agentGroup);

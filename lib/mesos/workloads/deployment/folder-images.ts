@@ -2,7 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { FOLDER_REGISTRY, type ImageBuild } from "../../../contracts/image-build";
-import { ValidationError } from "../../../errors";
+import { PropertyError } from "../../../errors";
 import { withMetadata } from "../../../private/with-metadata";
 import { BuildFiles } from "../images/build-files";
 import { type ImagePlan, imagePlan } from "../images/image-plan";
@@ -56,9 +56,10 @@ export class FolderImages extends Construct {
   public add(task: Construct, source: ImageFolder): string {
     const plan = this.plans.get(source) ?? imagePlan(task, source);
     if (plan.store === ImageStore.ECR && this.launcher.agentRoleArns().length === 0) {
-      throw new ValidationError(
+      throw new PropertyError(
         task,
-        "'image.store' must be ImageStore.MASTERS on hosts of your own, got ImageStore.ECR; leave it out or, if the cluster is on AWS, " +
+        "image.store",
+        "must be ImageStore.MASTERS on hosts of your own, got ImageStore.ECR; leave it out or, if the cluster is on AWS, " +
           "give 'agentRoleArns' to MesosCluster.fromAttributes",
       );
     }
@@ -66,9 +67,10 @@ export class FolderImages extends Construct {
       throw plainMesosRefusal(task, "image", "push the image to a registry, and name it");
     const known = this.byName.get(plan.name) ?? this.deploy(plan);
     if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
-      throw new ValidationError(
+      throw new PropertyError(
         task,
-        `'image' must have a name of its own, got ${JSON.stringify(plan.name)}, like another image from ` +
+        "image",
+        `must have a name of its own, got ${JSON.stringify(plan.name)}, like another image from ` +
           `${JSON.stringify(known.plan.folder)}; give one of them a 'name'`,
       );
     }

@@ -1,12 +1,13 @@
 /** Stops the plan for a cluster in another format, with any backend. `cli/migration` is the way through. */
 import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
-import { FORMAT, MIGRATION_VARIABLE, type MigrationPhase, OLD_FORMAT_ERROR } from "../../../contracts/format";
+import { FORMAT, MIGRATION_VARIABLE, type MigrationPhase } from "../../../contracts/format";
 import { markNewCluster } from "../../../private/new-cluster-mark";
 import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import { addCheck } from "../../../private/kept-value";
 import { stackVariable, OPTIONAL_TEXT } from "../../../private/shared-children";
+import { ERROR_CODES } from "../../../contracts/condition-marks";
 
 /** States refer to it, so it must never change. */
 const GATE_PROVIDER = "needs_a_newer_cdktf_mesos_and_this_cluster";
@@ -23,8 +24,8 @@ export function formatGate(scope: Construct, clusterName: string, oldest: Terraf
     lifecycle: { ignoreChanges: ["input"] },
   });
   const isOld =
-    `${OLD_FORMAT_ERROR} ${clusterName}, and this deploy could lose its data. Nothing was changed.\n\n` +
-    "To migrate the cluster, run this command, which shows its plan and asks first:\n\n  npx cdktf-mesos deploy";
+    `An earlier release of cdktf-mesos has deployed the cluster ${clusterName}, and this deploy could lose its data. Nothing was changed.\n\n` +
+    `To migrate the cluster, run this command, which shows its plan and asks first:\n\n  npx cdktf-mesos deploy\n\n${ERROR_CODES.oldFormat}`;
   const isNew = `A later release of cdktf-mesos has deployed the cluster ${clusterName}. Nothing was changed. Install that release, and deploy again.`;
   addCheck(gate, "postcondition", `self.input >= ${FORMAT} || ${isIn("running")}`, isOld);
   addCheck(gate, "postcondition", `self.input <= ${FORMAT}`, isNew);

@@ -58,7 +58,7 @@ export class LauncherFiles {
         dependsOn: [removal, gate],
         provisioners: onNode(launcher, launcher.ssh, machine, steps),
       });
-      return withMetadata(resource, () => ({ amendments: launcher.amendments.relations() }));
+      return withMetadata(resource, () => ({ amendments: launcher.amendments.entries() }));
     });
     return this.resources;
   }

@@ -2,7 +2,7 @@
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import type { ServiceData } from "../../../contracts/data-losses";
-import { ValidationError } from "../../../errors";
+import { PropertyError, ValidationError } from "../../../errors";
 import { isUnitTest } from "../../../private/unit-test";
 import { Launcher } from "../deployment/launcher";
 import { readDockerfile } from "../images/dockerfile";
@@ -156,6 +156,7 @@ function refusal(
     task.keepImageVolumes
       ? `'keepImageVolumes' must be possible, got true; it is not, ${becauseOf(obstacle)}`
       : `'volumes' must keep the image's VOLUME ${paths.join(", ")}, got no mount there; each ${isJob ? "run" : "restart"} would lose its data, ${becauseOf(obstacle)}`,
+    task.keepImageVolumes ? "keepImageVolumes" : "volumes",
   );
 }
 
@@ -163,9 +164,10 @@ function refusal(
 function refuseUnknownImage(scope: Construct, { image }: CompleteTask, { configuration }: ImageUse): void {
   // eslint-disable-next-line no-restricted-properties -- test runners name themselves there
   if (isUnitTest(scope, process.env)) return;
-  throw new ValidationError(
+  throw new PropertyError(
     scope,
-    `'image' must be readable on a plain Mesos, which loses the data of any VOLUME, got ${shown(image)} (${configuration.unread}); ` +
+    "image",
+    `must be readable on a plain Mesos, which loses the data of any VOLUME, got ${shown(image)} (${configuration.unread}); ` +
       "log in to its registry, or set keepImageVolumes to false if it has no data to keep",
   );
 }

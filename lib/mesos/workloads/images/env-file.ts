@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
+import { PropertyError } from "../../../errors";
 import { hasPassword, isPassword } from "../../../private/passwords";
 import { decodeText } from "../../../contracts/text-file";
 import type { ContextEntry } from "./build-context";
@@ -38,9 +38,10 @@ export function checkEnvFile(
   )?.destination;
   // Frameworks such as Laravel serve only their folder `public`.
   if (root !== undefined && !entries.some(({ path }) => path === "public")) {
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'image' must not serve the secrets in ${JSON.stringify(file)}, got a Dockerfile that copies them to ${root}; ${FIX}`,
+      "image",
+      `must not serve the secrets in ${JSON.stringify(file)}, got a Dockerfile that copies them to ${root}; ${FIX}`,
     );
   }
   Annotations.of(scope).addWarning(

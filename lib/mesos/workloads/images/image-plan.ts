@@ -3,7 +3,7 @@ import { basename, join, relative, resolve } from "node:path";
 import { Annotations, App, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ORIGINAL_PROJECT } from "../../../contracts/context-keys";
-import { ValidationError } from "../../../errors";
+import { PropertyError, ValidationError } from "../../../errors";
 import {
   type PropertyKinds,
   refuseUnknown,
@@ -82,9 +82,10 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
     if (error instanceof ValidationError) throw error;
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'image' must be a folder with at most ${MOST_FILES} readable files and ${MOST_GIB} GiB; in ${JSON.stringify(folder)}, ` +
+      "image",
+      `must be a folder with at most ${MOST_FILES} readable files and ${MOST_GIB} GiB; in ${JSON.stringify(folder)}, ` +
         (error as Error).message,
     );
   }
@@ -137,9 +138,10 @@ function findDockerfile(scope: Construct, path: string, { folder, options }: Ima
   const names = options.dockerfile === undefined ? ["Dockerfile", "Containerfile"] : [options.dockerfile];
   const found = names.map((name) => resolve(path, name)).find((file) => statsOf(file)?.isFile());
   if (found !== undefined) return found;
-  throw new ValidationError(
+  throw new PropertyError(
     scope,
-    `'image' must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
+    "image",
+    `must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
       `write one in ${JSON.stringify(path)}, or give its path as 'dockerfile'`,
   );
 }
@@ -179,6 +181,7 @@ function listFiles(
     throw new ValidationError(
       scope,
       `${file === undefined ? "'image.exclude'" : JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
+      "image",
     );
   }
   const entries = listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));

@@ -18,15 +18,17 @@ import type { JobSpec } from "./job-spec";
 import { connectTask, declareTask } from "../deployment/task-registration";
 import { Launcher } from "../deployment/launcher";
 
+type Backup = { readonly agent: VolumeHost; readonly folder: string };
+
 const GENERATION = "${self.triggers.generation}";
 
 /**
  * Creates the resources of a job. `Version` is replaced only when the spec changes, and `Run` with it. So a new master or a repair
  * installs the job again, but neither repeats its run nor moves the time from which its schedule counts.
  *
- * @param backupAgent the agent on which it runs, if it is the job of a `VolumeBackup`
+ * @param backup the agent and the folder of its volume, if it is the job of a `VolumeBackup`
  */
-export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backupAgent?: VolumeHost): void {
+export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backup?: Backup): void {
   const { task, runOnDeploy } = job;
   const name = task.taskName;
   const launcher = Launcher.of(task.cluster);
@@ -41,19 +43,20 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
       generation: version.getStringAttribute("triggers.generation"),
       ...launcherTriggers(launcher),
     },
-    dependsOn: [...declareTask(scope, task, runOnDeploy), ...(backupAgent ? [backupAgent.offered] : [])],
+    dependsOn: [...declareTask(scope, task, runOnDeploy), ...(backup ? [backup.agent.offered] : [])],
     provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
       localStep(scope, "install-job", { ...input, generation: GENERATION }),
     ),
   });
   withMetadata(installed, () => ({
     installs: { name, isJob: true, spec: markedSpec(spec).json, amendment: launcher.amendments.of(name) },
+    backsUp: backup?.folder,
   }));
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   connectTask(scope, task, spec, { installed, version, done: run });
   if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
-  if (backupAgent) createCheck(scope, job, texts, version, backupAgent);
+  if (backup) createCheck(scope, job, texts, version, backup.agent);
 }
 
 /** The check of a backup is the last step, so it sees the room that the services leave, and its failure holds none of them back. */

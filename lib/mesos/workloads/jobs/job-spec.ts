@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
 import type { TaskSpec } from "../../../contracts/task-spec";
-import { ValidationError } from "../../../errors";
+import { PropertyError } from "../../../errors";
 import { type PropertyKinds, validateKinds } from "../../../private/property-kinds";
 import { commonSpec } from "../task-definitions/task-spec";
 import { withMounts } from "../task-definitions/mount-info";
@@ -55,9 +55,10 @@ export function jobSpec(
     taskSpec(scope, { ...props, taskName: jobName, fixedAddress: false }, amend),
   );
   if (task.links.some(({ restartAfter }) => restartAfter)) {
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      "'links.restartAfter' must be false for a job, got true; use 'startAfter'",
+      "links.restartAfter",
+      "must be false for a job, got true; use 'startAfter'",
     );
   }
   return { task, schedule, timeZone, runOnDeploy, timeLimitSec, tries };

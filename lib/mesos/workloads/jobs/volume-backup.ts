@@ -107,7 +107,7 @@ export class VolumeBackup extends Construct {
     });
     requireDueBackup(this, props.schedule, job.schedule);
     const spec = withSecretHashes(this, job.task, specOfJob(job));
-    installJob(this, job, { ...spec, image: undefined, agentResource: backups.resource }, agent);
+    installJob(this, job, { ...spec, image: undefined, agentResource: backups.resource }, { agent, folder });
     Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
 }

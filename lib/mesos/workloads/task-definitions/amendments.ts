@@ -1,5 +1,5 @@
 import type { Amendment } from "../../../contracts/amendment-format";
-import type { RelatedTasks } from "../../../contracts/resource-metadata";
+import type { AmendmentEntry } from "../../../contracts/resource-metadata";
 import { sha256 } from "../../../contracts/hash";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
@@ -45,10 +45,7 @@ export class Amendments {
 
   /** A line for each service and job with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
   public text(): string {
-    const { specs, jobNames } = this.declared();
-    return [...specs.map(({ taskName }) => taskName), ...jobNames]
-      .map((name) => `${name} ${definitionText(this.of(name))}\n`)
-      .join("");
+    return this.entries().reduce((text, { line }) => text + line, "");
   }
 
   /** Hash of that text. */
@@ -56,14 +53,14 @@ export class Amendments {
     return sha256(this.text());
   }
 
-  /** The amendments that name other services or jobs. */
-  public relations(): RelatedTasks[] {
-    const { specs, jobNames, volumeUsers } = this.declared();
-    const followers = specs.filter(({ links }) => links.some(({ restartAfter }) => restartAfter));
-    return [...specs.map(({ taskName }) => taskName), ...jobNames].flatMap((task) => {
-      const sharers = Object.values(volumeUsers.sharersOf(task) ?? {}).flatMap((names) => names ?? []);
-      const related = [...this.restartedAfter(task, followers), ...sharers];
-      return related.length === 0 ? [] : { task, related };
+  /** The amendments of all services and jobs. */
+  public entries(): AmendmentEntry[] {
+    const { specs, jobNames } = this.declared();
+    return [...specs.map(({ taskName }) => taskName), ...jobNames].map((task) => {
+      const amendment = this.of(task);
+      const sharers = Object.values(amendment.sharers ?? {}).flatMap((names) => names ?? []);
+      const related = [...(amendment.restarts ?? []), ...sharers];
+      return { task, related, line: `${task} ${definitionText(amendment)}\n` };
     });
   }
 
@@ -96,9 +93,10 @@ export class Amendments {
     return spec?.fixedAddress ? { graceSec: spec.killGraceSec } : undefined;
   }
 
-  private restartedAfter(taskName: string, among = this.declared().specs): string[] {
+  private restartedAfter(taskName: string): string[] {
     const follows = ({ links }: TaskSettings) =>
       links.some((link) => link.taskName === taskName && link.restartAfter === true);
-    return among.filter(follows).map((spec) => spec.taskName);
+    const { specs } = this.declared();
+    return specs.filter(follows).map((spec) => spec.taskName);
   }
 }

@@ -76,7 +76,8 @@ function contains(outer: MountStep, inner: MountStep): boolean {
 }
 
 function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
-  const refuse = (rule: string) => new ValidationError(scope, `'files', 'tmpfs' and 'volumes' must ${rule}`);
+  const refuse = (rule: string) =>
+    new ValidationError(scope, `'files', 'tmpfs' and 'volumes' must ${rule}`, "files");
   for (const step of steps) {
     const path = JSON.stringify(step.path);
     if (steps.some((other) => other !== step && other.path === step.path))

@@ -6,7 +6,7 @@ import { gzipSync } from "node:zlib";
 import { App, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { shortHash } from "../../../contracts/short-hash";
-import { ValidationError } from "../../../errors";
+import { PropertyError, ValidationError } from "../../../errors";
 import { tar, type TarEntry } from "../../../machine/tar";
 import { exceedsLimits, FILE_LIMITS, listSource, sizeOf, type SourceEntry } from "./file-source";
 import { fileProperty } from "./mount-checks";
@@ -50,9 +50,10 @@ export function packFiles(
 
 function tooLarge(scope: Construct, got: string): ValidationError {
   const { bytes, compressedBytes, entries } = FILE_LIMITS;
-  return new ValidationError(
+  return new PropertyError(
     scope,
-    `'files' must have at most ${bytes / 2 ** 20} MiB, ${compressedBytes / 2 ** 20} MiB when compressed, and ${entries} ` +
+    "files",
+    `must have at most ${bytes / 2 ** 20} MiB, ${compressedBytes / 2 ** 20} MiB when compressed, and ${entries} ` +
       `files and folders, got ${got}; build them into an image with TaskImage.fromFolder`,
   );
 }
@@ -62,9 +63,10 @@ function reading<T>(scope: Construct, path: string, { _content }: TaskFile, read
     return read();
   } catch (error) {
     if (!("source" in _content)) throw error;
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'${fileProperty(path)}' must be a file or a folder that can be read, got ${JSON.stringify(_content.source)} ` +
+      fileProperty(path),
+      `must be a file or a folder that can be read, got ${JSON.stringify(_content.source)} ` +
         `(${(error as Error).message}); give its path from the project's folder`,
     );
   }

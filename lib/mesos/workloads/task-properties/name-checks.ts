@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
+import { PropertyError } from "../../../errors";
 import type { NameOptions } from "./name-options";
 import { validateTexts } from "./text-checks";
 import { invalid, shown, validateCount, validateKnown } from "../../../private/value-checks";
@@ -44,9 +44,10 @@ export function validateExtraHosts(scope: Construct, property: string, hosts: Re
   for (const [name, address] of Object.entries(hosts)) {
     validateHostName(scope, property, name, LONGEST_NAME);
     if (Token.isUnresolved(address) || (isIP(address) !== 0 && !address.includes("%"))) continue;
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'${property}' must have IP addresses like "192.0.2.7", got ${shown(address)} for ${JSON.stringify(name)}`,
+      property,
+      `must have IP addresses like "192.0.2.7", got ${shown(address)} for ${JSON.stringify(name)}`,
     );
   }
 }
@@ -58,17 +59,19 @@ export function validateNameUse(
 ): void {
   const { application, aliases = [], hostPorts } = task;
   if (application === undefined && aliases.length > 0) {
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'aliases' must come with an 'application', got ${shown(aliases)} without one; name the application whose tasks use them`,
+      "aliases",
+      `must come with an 'application', got ${shown(aliases)} without one; name the application whose tasks use them`,
     );
   }
   const shared = { application: "name server", localHostName: "host name" };
   for (const property of ["application", "localHostName"] as const) {
     if (task[property] === undefined || hostPorts.length === 0) continue;
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'${property}' must be left out with 'hostPorts', got ${JSON.stringify(task[property])}; ` +
+      property,
+      `must be left out with 'hostPorts', got ${JSON.stringify(task[property])}; ` +
         `such a task has the ${shared[property]} of its agent, so use 'ports' with 'routes' or 'publishedPorts'`,
     );
   }
@@ -79,9 +82,10 @@ function validateHostName(scope: Construct, property: string, name: string, long
   validateKnown(scope, property, name);
   if (name.length <= longest && !NUMBERS.test(name) && name.split(".").every((one) => LABEL.test(one)))
     return;
-  throw new ValidationError(
+  throw new PropertyError(
     scope,
-    `'${property}' must use host names like "db" or "my_db.example", of at most ${longest} letters, digits, ` +
+    property,
+    `must use host names like "db" or "my_db.example", of at most ${longest} letters, digits, ` +
       `hyphens, underscores and dots, with at most 63 between dots, got ${shown(name)}`,
   );
 }

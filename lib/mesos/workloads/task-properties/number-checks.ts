@@ -42,7 +42,7 @@ export function validateCpus(scope: Construct, cpus: number, isImported: boolean
   const problem =
     `'cpus' must be at most ${MOST_CPUS}, the most that version 2 of control groups takes, got ${cpus}; ` +
     "reserve fewer, as a task may still use all idle CPUs of its agent";
-  if (!isImported) throw new ValidationError(scope, problem);
+  if (!isImported) throw new ValidationError(scope, problem, "cpus");
   Annotations.of(scope).addWarning(problem);
 }
 

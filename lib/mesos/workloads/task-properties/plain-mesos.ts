@@ -1,7 +1,7 @@
 /** The properties of a task that only agents of this library carry out. */
 import type { Construct } from "constructs";
 import { containerSpec } from "./container-spec";
-import { ValidationError } from "../../../errors";
+import { PropertyError, ValidationError } from "../../../errors";
 import { capabilityName, DEFAULT_CAPABILITIES } from "./limit-checks";
 import { Protection } from "./protection-options";
 import type { TaskSettings } from "./task-rules";
@@ -58,9 +58,10 @@ export function validatePlainMesosUse(scope: Construct, task: TaskSettings): voi
 
 /** The error for a property that needs our agents. */
 export function plainMesosRefusal(scope: Construct, property: string, fix: string): ValidationError {
-  return new ValidationError(
+  return new PropertyError(
     scope,
-    `'${property}' must have agents that cdktf-mesos has set up, got a cluster with 'plainMesos'; ${fix}. ` +
+    property,
+    `must have agents that cdktf-mesos has set up, got a cluster with 'plainMesos'; ${fix}. ` +
       "If cdktf-mesos has set up the cluster, pass plainMesos: false to MesosCluster.fromAttributes",
   );
 }

@@ -1,5 +1,5 @@
 import type { IConstruct } from "constructs";
-import { ValidationError } from "../../../errors";
+import { PropertyError } from "../../../errors";
 import type { NameOptions } from "./name-options";
 import { ClusterAccess, Protection, type ProtectionOptions } from "./protection-options";
 import { invalid, shown, validateCount } from "../../../private/value-checks";
@@ -38,8 +38,9 @@ export function validateNetworkUse(
   { application, networks = [] }: NameOptions & ProtectionOptions,
 ): void {
   if (application !== undefined || networks.length === 0) return;
-  throw new ValidationError(
+  throw new PropertyError(
     scope,
-    `'networks' must come with an 'application', got ${shown(networks)} alone; give the tasks that share them the same one`,
+    "networks",
+    `must come with an 'application', got ${shown(networks)} alone; give the tasks that share them the same one`,
   );
 }

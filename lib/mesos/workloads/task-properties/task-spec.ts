@@ -1,6 +1,6 @@
 import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../../errors";
+import { PropertyError, ValidationError } from "../../../errors";
 import { givenDependencies } from "../../../private/own-dependencies";
 import { validateKind } from "../../../private/property-kinds";
 import { validateMemoryLimit } from "./limit-checks";
@@ -104,9 +104,10 @@ function validateOneCommand(scope: Construct, props: MesosTaskProps): void {
 function validateOneOrigin(scope: Construct, { environment = {}, secrets = {} }: MesosTaskProps): void {
   const twice = Object.keys(secrets).find((name) => Object.keys(environment).includes(name));
   if (twice !== undefined) {
-    throw new ValidationError(
+    throw new PropertyError(
       scope,
-      `'secrets' must have other names than 'environment', got ${shown(twice)} in both`,
+      "secrets",
+      `must have other names than 'environment', got ${shown(twice)} in both`,
     );
   }
 }

@@ -125,12 +125,14 @@ function isPlainPath(path: string): boolean {
 export function validateVolumeUse(scope: Construct, task: Replicated): void {
   const { volumes, replicas, updateStrategy, spread, hostPorts } = task;
   if (volumes.length === 0 || (replicas === 1 && updateStrategy !== UpdateStrategy.START_FIRST)) return;
-  const [rule, got] =
-    replicas === 1
-      ? ["'updateStrategy' must be STOP_FIRST", "START_FIRST"]
-      : [`'${replicasProperty(task)}' must be 1`, replicas];
+  const [property, rule, got] =
+    replicas === 1 ? ["updateStrategy", "STOP_FIRST", "START_FIRST"] : [replicasProperty(task), 1, replicas];
   const refuse = (others: string, fix: string) =>
-    new ValidationError(scope, `${rule} with 'volumes'${others}, got ${got}; ${fix}`);
+    new ValidationError(
+      scope,
+      `'${property}' must be ${rule} with 'volumes'${others}, got ${got}; ${fix}`,
+      property,
+    );
   const writer = volumes.find((one) => !one.readOnly && !one.allowConcurrentWriters);
   if (writer !== undefined) {
     throw refuse(

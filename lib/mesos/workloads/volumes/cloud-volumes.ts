@@ -15,6 +15,7 @@ import {
   type VolumesProps,
 } from "./volumes";
 import { stackVariable } from "../../../private/shared-children";
+import { INSTEAD } from "../../../contracts/condition-marks";
 
 /** Properties for `CloudVolumes`. */
 export interface CloudVolumesProps extends VolumesProps {
@@ -142,7 +143,7 @@ export class CloudVolumes extends Volumes {
       errorMessage: `${volume.node.path}: ${props.loss}`,
     };
     const record = new TerraformData(volume, "Record", {
-      input: { created: `\${${NOW}}` },
+      input: { created: `\${${NOW}}`, host },
       dependsOn: [agent.scripts, carrier],
       provisioners: agent.run(props.command),
       lifecycle: { ignoreChanges: ["input.created"], postcondition: [loss, ...props.checks] },
@@ -194,6 +195,6 @@ function guardDestroy({ node }: IVolume, record: TerraformData, isKept: boolean)
 function movedFrom({ node, _place: { host } }: IVolume, kind: string, live: string): string {
   return (
     `${node.path}: the volume is declared as ${kind} on ${host}, but it is ${live}, and a deploy does not move its data. ` +
-    "A folder cannot become a disk, nor the reverse. To move the volume to another agent, make no other edit, and run:\n  npx cdktf-mesos move-volume"
+    `A folder cannot become a disk, nor the reverse. To move the volume to another agent, make no other edit, and run:\n  ${INSTEAD.moveVolume}`
   );
 }

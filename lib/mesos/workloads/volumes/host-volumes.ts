@@ -7,6 +7,7 @@ import { TerraformData } from "../../../private/terraform-data";
 import { instanceIdOf, type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { type HostVolumeProps, type IVolume, PlacedVolume } from "./volume";
 import { firstData, type OwnVolumeOptions, Volumes, type VolumesProps } from "./volumes";
+import { INSTEAD } from "../../../contracts/condition-marks";
 
 /** Properties for `HostVolumes`. */
 export interface HostVolumesProps extends VolumesProps {
@@ -92,6 +93,6 @@ function movedFrom({ node, _place: { host } }: IVolume, live: string): string {
     `('volumeHost' of a ComposeApplication, or in the demo shop's context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
     // Terraform wraps lines that are not indented.
     "If that host is lost, restore the volume's backup on the new one:\n  npx cdktf-mesos recover\n" +
-    "To move the volume with its data, make no other edit, and run:\n  npx cdktf-mesos move-volume"
+    `To move the volume with its data, make no other edit, and run:\n  ${INSTEAD.moveVolume}`
   );
 }

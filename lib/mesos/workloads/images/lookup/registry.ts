@@ -10,6 +10,7 @@ import {
   unread,
 } from "./image-configuration";
 import { type ImageName, registryOf, repositoryUrl } from "../../../../contracts/image-name";
+import { NO_SUCH_IMAGE } from "../../../../contracts/script-lines";
 
 const FORMATS = [
   "application/vnd.docker.distribution.manifest.v2+json",
@@ -18,14 +19,11 @@ const FORMATS = [
   "application/vnd.oci.image.index.v1+json",
 ];
 
-/** The beginning of the cause, if a registry has answered that it lacks an image. Projects have it in their records. */
-export const NO_SUCH_IMAGE = "the registry has no such image";
-
 /** The causes of refusals, by their statuses. */
 const REFUSALS: Readonly<Record<number, string>> = {
-  401: `${NO_SUCH_IMAGE}, or needs 'docker login'`,
-  403: `${NO_SUCH_IMAGE}, or needs 'docker login'`,
-  404: `${NO_SUCH_IMAGE} or tag`,
+  401: `the registry ${NO_SUCH_IMAGE}, or needs 'docker login'`,
+  403: `the registry ${NO_SUCH_IMAGE}, or needs 'docker login'`,
+  404: `the registry ${NO_SUCH_IMAGE} or tag`,
   429: "the registry's rate limit is reached",
 };
 
