@@ -2,13 +2,13 @@ import type { ResourceMetadata } from "../../lib/contracts/resource-metadata";
 import { stackPart } from "../../cli/deploy/part/stack-part";
 import { type Change, resourcesOf } from "../../cli/deploy/summary/changes";
 import { tasksOf } from "../../cli/deploy/summary/tasks";
-import { metadataOf } from "../../client/stacks/resource-metadata";
 import {
   allResourcesOf,
-  stepInput,
-  provisionersIn,
-  type Template,
   allStepsOf,
+  metadataOf,
+  provisionersIn,
+  stepInput,
+  type Template,
 } from "../../client/stacks/template";
 import { declare } from "../compose/application";
 

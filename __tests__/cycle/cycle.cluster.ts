@@ -6,7 +6,7 @@ import { synthesizedMachines } from "../drills/synthesized-user-data";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { eventually } from "../../simulation/aws/account/eventually";
 import { leftBehind } from "../../simulation/aws/account/leftovers";
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
 import { serviceStatus } from "../../simulation/rehearsal/service-status";
 import { declareOnly, declareServices, ROUTED_SHOP } from "../../development/package/declare-services";

@@ -1,4 +1,4 @@
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 
 /** What Terraform would do, or did, in one command, by stack order. */
 export function plans(output: string): string[] {

@@ -12,7 +12,7 @@ import { outputOf } from "../../simulation/project/command-run";
 import { type RehearsedProject, startRehearsedProject } from "../../simulation/rehearsal/rehearsed-project";
 import { CDKTF_PRELOADS } from "../../simulation/project/simulated-project";
 import { cdktfCli } from "../../client/stacks/cdktf-cli";
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import { onTerminal } from "../support/on-terminal";
 
 const SOURCE = join(__dirname, "../..");

@@ -1,4 +1,4 @@
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import type { RunOptions, SimulatedProject } from "../../simulation/project/simulated-project";
 
 /** Arguments of `cdktf deploy` and `destroy` for the stack `mesos` alone. */

@@ -3,7 +3,7 @@ import { TerraformVariable } from "cdktf";
 import { HealthCheck, type MesosTaskProps } from "../../lib";
 import { markedSpec, specTriggers } from "../../lib/mesos/workloads/task-definitions/spec-record";
 import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
-import { specIn, UNKNOWN } from "../../cli/deploy/summary/specs";
+import { specIn, UNKNOWN } from "../../cli/deploy/summary/changes";
 import { testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
 

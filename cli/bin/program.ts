@@ -4,10 +4,8 @@ import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { withAdvice } from "../command-line/compose-habits";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
-import { COMMAND, IS_SHOP_ALIAS } from "../../client/terminal/command-name";
-import { ignoreClosedOutput } from "../../client/terminal/closed-output";
+import { COMMAND, ignoreClosedOutput, IS_SHOP_ALIAS, progress } from "../../client/terminal/print";
 import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
-import { progress } from "../../client/terminal/print";
 
 /** The exit code after an error, for each kind of command. */
 const FAILED = { cluster: 2, project: 1 } as const;

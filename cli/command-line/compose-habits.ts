@@ -1,5 +1,5 @@
 /** Advice for the commands and options of Docker Compose that we lack. */
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 
 const NPX = `npx ${COMMAND}`;
 

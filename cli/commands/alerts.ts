@@ -6,9 +6,8 @@ import { cluster } from "../../client/cluster/chosen-cluster";
 import { alertmanagerOf, HEARTBEAT, sentAlerts, TEST } from "../../client/cluster/monitoring/alertmanager";
 import type { AskService } from "../../client/cluster/monitoring/ask-service";
 import { silenceLine, silences } from "../../client/cluster/monitoring/silences";
-import { COMMAND } from "../../client/terminal/command-name";
-import { printReport, type Report } from "../../client/terminal/print";
-import { textTable } from "../../client/terminal/text-table";
+import { COMMAND, printReport, type Report } from "../../client/terminal/print";
+import { textTable } from "../../client/terminal/text";
 
 const HELP = `
 Exit codes:

@@ -12,8 +12,7 @@ import { identityOf, startVolumeData } from "../../client/cluster/volumes/volume
 import { holdingVolume } from "../../client/cluster/volumes/volume-lock";
 import { noteBackup } from "../../client/cluster/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print, progress } from "../../client/terminal/print";
+import { COMMAND, print, progress } from "../../client/terminal/print";
 
 interface BackupOptions {
   readonly to?: string;

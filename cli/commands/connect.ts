@@ -12,7 +12,7 @@ import {
 import { forwardPort } from "../../client/cluster/ssh/forward-port";
 import { CLUSTER_HELP } from "../command-line/help";
 import { portNumber } from "../command-line/parsers";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 
 /** Only root may listen below this port. */
 const FIRST_FREE_PORT = 1024;

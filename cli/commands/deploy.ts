@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
 import { APPLY_HELP, applying, planCommand, STACK_HELP } from "../command-line/deploy-options";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 
 const HELP = `
 --no-start installs the services and jobs that do not run, so that you can prepare them with the command run. It starts, restarts

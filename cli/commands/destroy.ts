@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { APPLY_HELP, applying, STACK_HELP, stackCommand } from "../command-line/deploy-options";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 
 const HELP = `${STACK_HELP}
 

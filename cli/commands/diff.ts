@@ -3,7 +3,7 @@ import { STACK_HELP, planCommand } from "../command-line/deploy-options";
 import type { SessionOptions } from "../deploy/session";
 import type { PlanOptions } from "../deploy/plan-stack";
 import { afterSynth } from "../deploy/start";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 
 const HELP = `${STACK_HELP}
 

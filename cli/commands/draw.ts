@@ -2,8 +2,7 @@ import { Command } from "commander";
 import { skipSynthOption } from "../command-line/deploy-options";
 import { synthesizeOnce, type SynthOptions } from "../../client/stacks/current-stacks";
 import { outputFolder } from "../../client/stacks/stack-files";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print, warn } from "../../client/terminal/print";
+import { COMMAND, print, warn } from "../../client/terminal/print";
 import { drawStacks, mermaidChart, readStacks } from "../inspect/draw";
 
 const HELP = `

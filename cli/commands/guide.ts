@@ -5,7 +5,7 @@ import { guideEnvironment } from "../guide/guide-environment";
 import { type GuideReport, junitReport } from "../guide/guide-report";
 import { GuideRun } from "../guide/guide-run";
 import { type Guide, parseGuide } from "../guide/parse-guide";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { oncePerInterrupt, onEndSignals } from "../../client/terminal/interrupt";
 import { readText } from "../../lib/contracts/text-file";
 

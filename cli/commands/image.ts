@@ -4,7 +4,7 @@ import { skipSynthOption } from "../command-line/deploy-options";
 import { masterOf } from "../machine-image/packer-template";
 import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
 import { readStack } from "../../client/stacks/stack-files";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { providerSettings } from "../../client/terraform/provider-settings";
 import { makeImage } from "../machine-image/make-image";
 

@@ -5,9 +5,8 @@ import { askImages, type FolderImage } from "../../client/cluster/image-versions
 import { askPins } from "../../client/cluster/pins";
 import { tagImages } from "../../client/cluster/tag-versions";
 import { CLUSTER_HELP } from "../command-line/help";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
-import { textTable } from "../../client/terminal/text-table";
+import { COMMAND, print } from "../../client/terminal/print";
+import { textTable } from "../../client/terminal/text";
 
 const HELP = `${CLUSTER_HELP}
 
@@ -24,7 +23,6 @@ export const command: Command = new Command("images")
   .addHelpText("after", HELP)
   .action(images);
 
-/** Prints the versions of the images, and what runs them. */
 async function images(typed: readonly string[], { json = false }): Promise<void> {
   const deployed = await cluster();
   const [folders, pins] = await Promise.all([askImages(deployed), askPins(deployed)]);

@@ -3,8 +3,7 @@ import { type Command, Option } from "commander";
 import { numberParser } from "../command-line/parsers";
 import { simulationCommand } from "../command-line/simulation-options";
 import { DEFAULT_SYSTEM, SYSTEMS } from "../../simulation/lab/systems";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { COMMAND, print } from "../../client/terminal/print";
 
 const HELP = `
 Instances are Debian machines that systemd-nspawn or qemu boots on this host, with the user-data from the stacks and the real

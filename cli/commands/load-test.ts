@@ -7,7 +7,6 @@ import { type Load, runLoad } from "../sock-shop/run-load";
 import { abortOnInterrupt } from "../../client/terminal/interrupt";
 import { print, progress, warn } from "../../client/terminal/print";
 
-/** Options of `load-test`. */
 interface LoadTestOptions extends Omit<Load, "url"> {
   readonly maxErrors: number;
   readonly maxP95Ms: number;

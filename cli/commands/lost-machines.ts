@@ -6,7 +6,7 @@ import { synthesizeOnce } from "../../client/stacks/current-stacks";
 import { providerSettings } from "../../client/terraform/provider-settings";
 import { StackRunner } from "../../client/terraform/stack-runner";
 import { printReport } from "../../client/terminal/print";
-import { textTable } from "../../client/terminal/text-table";
+import { textTable } from "../../client/terminal/text";
 import { existingResources, type Plan, tagOf as tagInState } from "../../client/terraform/plan";
 
 const HELP = `

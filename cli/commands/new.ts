@@ -3,9 +3,8 @@ import { collect, repeated } from "../command-line/parsers";
 import { destination, domainName, keyPairName, network, regionName } from "../new-project/cluster-options";
 import type { SourceOptions } from "../new-project/compose-source";
 import { addServiceFlags } from "../new-project/service-flags";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
-import { timedLine } from "../../client/terminal/timed-line";
+import { COMMAND, print } from "../../client/terminal/print";
+import { timedLine } from "../../client/terminal/text";
 
 const HELP = `
 With --compose, the project runs the services of that file. The port that looks like the web page gets a route, which only your

@@ -1,7 +1,6 @@
 import { Command } from "commander";
 import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
-import { COMMAND } from "../../client/terminal/command-name";
-import { progress } from "../../client/terminal/print";
+import { COMMAND, progress } from "../../client/terminal/print";
 import { readText } from "../../lib/contracts/text-file";
 
 const HELP = `

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import { Command } from "commander";
 import { cdktfCli } from "../../client/stacks/cdktf-cli";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { guardTerraform } from "../../client/terraform/guarded-terraform";
 import { provideTerraform } from "../../client/terraform/provide-terraform";
 import { requirePseudoTerminal } from "../../client/terraform/pseudo-terminal";

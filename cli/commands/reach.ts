@@ -6,10 +6,8 @@ import { type Cluster, clustersOf, readStacks, stacksBeside, usesPolicies } from
 import * as analysis from "../inspect/reach";
 import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
 import { outputFolder, readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { COMMAND, print } from "../../client/terminal/print";
 
-/** Options of the `reach` command. */
 interface ReachOptions {
   readonly tasks?: boolean;
   readonly from?: string;

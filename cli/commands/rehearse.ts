@@ -4,9 +4,8 @@ import { simulationCommand } from "../command-line/simulation-options";
 import { requireProject } from "../../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/run-load";
 import { readCdktfJson } from "../../client/stacks/cdktf-json";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print, progress } from "../../client/terminal/print";
-import { textTable } from "../../client/terminal/text-table";
+import { COMMAND, print, progress } from "../../client/terminal/print";
+import { textTable } from "../../client/terminal/text";
 
 const HELP = `
 The stacks are deployed by "${COMMAND} deploy", with the real Terraform. Instances, and the hosts of a HostCluster, are

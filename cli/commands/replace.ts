@@ -13,8 +13,7 @@ import { finishCarrying } from "../../client/cluster/volumes/carry-folders";
 import { foldersOnAws } from "../../client/cluster/volumes/deployed-volumes";
 import { CLUSTER_HELP } from "../command-line/help";
 import { resourcesOf, type Template } from "../../client/stacks/template";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { COMMAND, print } from "../../client/terminal/print";
 import { tagOf } from "../../client/terraform/plan";
 
 const HELP = `

@@ -14,8 +14,7 @@ import { membersOf, serviceName, serviceNames } from "../../client/cluster/servi
 import { clusterHelp } from "../command-line/help";
 import type { Declarations } from "../deploy/summary/declarations";
 import { declarationsOn } from "../deploy/summary/masters";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print, warn } from "../../client/terminal/print";
+import { COMMAND, print, warn } from "../../client/terminal/print";
 
 export const command: Command = new Command("restart")
   .description(

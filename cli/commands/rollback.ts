@@ -10,8 +10,7 @@ import { membersOf } from "../../client/cluster/service-names";
 import { applicationImages, chooseImages } from "../../client/cluster/tag-versions";
 import { clusterHelp } from "../command-line/help";
 import { declarationsOn } from "../deploy/summary/masters";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print, progress, warn } from "../../client/terminal/print";
+import { COMMAND, print, progress, warn } from "../../client/terminal/print";
 
 const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version; or a master was not reached")}
 

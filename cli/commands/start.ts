@@ -5,8 +5,7 @@ import { declaredReplicas, hasCompleted, isStopped, replicasOf } from "../../cli
 import { becomesHealthy, resume } from "../../client/cluster/service-control";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { COMMAND, print } from "../../client/terminal/print";
 
 export const command: Command = new Command("start")
   .description("Start stopped services, and wait up to 15 minutes for each to become healthy.")

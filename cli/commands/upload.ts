@@ -9,8 +9,7 @@ import { StackRunner } from "../../client/terraform/stack-runner";
 import { declaredUploads, UploadSession } from "../../client/cluster/volumes/uploads";
 import { CLUSTER_HELP } from "../command-line/help";
 import { stackFolder } from "../../client/stacks/stack-files";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { COMMAND, print } from "../../client/terminal/print";
 
 const HELP = `
 A deploy uploads by itself, so you need this command mainly to settle conflicts.

@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline/promises";
 import { keepingCopy } from "../../client/cluster/state-copy";
 import { print } from "../../client/terminal/print";
-import { withConstructPaths } from "../../client/stacks/resource-metadata";
+import { withConstructPaths } from "../../client/stacks/template";
 import { applyLine } from "../../client/terraform/apply-line";
 import { untilStopped } from "../../client/terraform/safe-stop";
 import { startProgress } from "./progress";

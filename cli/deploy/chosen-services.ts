@@ -1,9 +1,8 @@
 import { fullName, membersOf, type Named } from "../../client/cluster/service-names";
-import { composeServices } from "../../client/stacks/resource-metadata";
+import { composeServices, type Template } from "../../client/stacks/template";
 import { readManifest } from "../../client/stacks/manifest";
 import { readStack, stackFolder } from "../../client/stacks/stack-files";
-import type { Template } from "../../client/stacks/template";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { matches } from "./chosen-stacks";
 import { resourcesOf } from "./summary/changes";
 import { tasksOf } from "./summary/tasks";

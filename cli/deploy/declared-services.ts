@@ -3,10 +3,9 @@ import type { OutlinedService } from "../../lib/compose/service-outline";
 import type { Named } from "../../client/cluster/service-names";
 import { resourcesOf } from "./summary/changes";
 import { tasksOf } from "./summary/tasks";
-import { composeServices } from "../../client/stacks/resource-metadata";
+import { composeServices, listOf, type Template } from "../../client/stacks/template";
 import { readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
-import { whyUnusable } from "../../client/stacks/stale-stacks";
-import { listOf, type Template } from "../../client/stacks/template";
+import { whyUnusable } from "../../client/stacks/current-stacks";
 
 export interface Declared extends Named, Pick<OutlinedService, "needs" | "isInactive"> {
   readonly stack: string;

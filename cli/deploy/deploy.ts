@@ -1,7 +1,6 @@
 import { withPins } from "../../client/cluster/pins";
 import { migrate, needsMigration } from "../migration";
-import { COMMAND } from "../../client/terminal/command-name";
-import { progress } from "../../client/terminal/print";
+import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";

@@ -1,5 +1,5 @@
 import { inOrder, type ListedStack } from "../../client/stacks/manifest";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { refuseApplication } from "./chosen-services";
 import { dependentsOf, UnknownStack } from "./chosen-stacks";

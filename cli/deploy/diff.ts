@@ -1,6 +1,5 @@
 import { type Migration, needsMigration, planMigration, requireNoRefusals } from "../migration";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { COMMAND, print } from "../../client/terminal/print";
 import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import { showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";

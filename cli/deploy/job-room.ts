@@ -2,7 +2,7 @@ import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-c
 import { mastersOf } from "../../client/cluster/launcher";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { progress } from "../../client/terminal/print";
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import { stepEventIn } from "../../client/terraform/apply-line";
 import { deployedClusters } from "./deployed-clusters";
 import { type DeployedStack, unchangedIn } from "./service-check";

@@ -2,7 +2,7 @@
 import { isStepType } from "../../client/terraform/plan";
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import { fullName } from "../../client/cluster/service-names";
-import { composeServices } from "../../client/stacks/resource-metadata";
+import { composeServices } from "../../client/stacks/template";
 import { readManifest } from "../../client/stacks/manifest";
 import { readStack, stackFolder } from "../../client/stacks/stack-files";
 import { synthesize } from "../../client/stacks/synthesize";

@@ -12,7 +12,7 @@ import {
 } from "../../client/stacks/known-stacks";
 import type { ListedStack } from "../../client/stacks/manifest";
 import { stackFolder } from "../../client/stacks/stack-files";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { plural } from "../../lib/contracts/plural";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../client/terraform/aws-environment";

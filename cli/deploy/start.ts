@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { useFolder } from "../../client/stacks/folder-lock";
 import { outputFolder, stackFolder, stackNames } from "../../client/stacks/stack-files";
-import { refuseRenamed } from "../../client/stacks/stale-stacks";
+import { refuseRenamed } from "../../client/stacks/current-stacks";
 import { settledProjects, synthesizeInBackground } from "../../client/stacks/synthesize";
 import { progress } from "../../client/terminal/print";
 import { requireSimulatedShell } from "../../client/terraform/aws-environment";

@@ -2,9 +2,8 @@
 import { deployedProject, owningMachines, synthesizedProject } from "../../client/cluster/chosen-cluster";
 import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
-import { clusterSummaries } from "../../client/stacks/cluster-summary";
-import { COMMAND } from "../../client/terminal/command-name";
-import { print } from "../../client/terminal/print";
+import { clusterSummaries } from "../../client/stacks/template";
+import { COMMAND, print } from "../../client/terminal/print";
 import { existingResources, outputsOf, type Plan, type StateResource } from "../../client/terraform/plan";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { plannedCluster } from "./deployed-clusters";

@@ -25,7 +25,6 @@ export class GuideRun {
   private output = "";
   private lastOutput = 0;
   private interrupts = 0;
-  /** Whether the steps may have created something. */
   private mayHaveMade = false;
 
   constructor(

@@ -19,7 +19,6 @@ function parentheses(depth: number): string {
   return String.raw`\((?:${QUOTED}|${COMMENT}${inner}|(?!\bcase\s|<<|\$'|${COMMENT})[^()'"\\])*\)`;
 }
 
-/** Text that has no command to check. */
 const NO_COMMANDS = String.raw`${QUOTED}|${COMMENT}|${HERE_DOCUMENT}|${TEST}|\$\{[^}]*\}|(?=\(\(|(?<=[$=])\()${parentheses(4)}`;
 
 /** A command starts on a new line, or after an operator, the head of a function or a pattern of `case`. Keywords may come between. */

@@ -1,9 +1,8 @@
 import { dirname, join } from "node:path";
 import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
-import { listOf, resourcesOf, type Template } from "../../client/stacks/template";
+import { listOf, metadataOf, resourcesOf, type Template } from "../../client/stacks/template";
 import { userDataFiles } from "../../client/stacks/user-data";
 import { SAVED_UPLOADS, UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
-import { metadataOf } from "../../client/stacks/resource-metadata";
 
 /** Where Packer makes an image. */
 export interface ImagePlace {

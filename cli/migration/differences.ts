@@ -6,8 +6,7 @@ import { sha256 } from "../../lib/contracts/hash";
 import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
 import { isFolderImage } from "../../lib/contracts/pin-format";
 import { shortHash } from "../../lib/contracts/short-hash";
-import { resourcesOf } from "../deploy/summary/changes";
-import { UNKNOWN } from "../deploy/summary/specs";
+import { resourcesOf, UNKNOWN } from "../deploy/summary/changes";
 import {
   graceIn,
   imageIn,

@@ -5,8 +5,7 @@ import {
   type MigrationPhase,
   NEW_CLUSTER_MARK,
 } from "../../lib/contracts/format";
-import { metadataOf } from "../../client/stacks/resource-metadata";
-import type { Template } from "../../client/stacks/template";
+import { metadataOf, type Template } from "../../client/stacks/template";
 import type { StackRunner } from "../../client/terraform/stack-runner";
 import { type StoredState, valueIn } from "./state";
 

@@ -8,8 +8,7 @@ import {
 } from "../../client/cluster/outputs/cluster-outputs";
 import { withHomeOutputs } from "../../client/cluster/outputs/home-outputs";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
-import { clusterSummaries } from "../../client/stacks/cluster-summary";
-import { type Block, resourcesOf } from "../../client/stacks/template";
+import { type Block, clusterSummaries, resourcesOf } from "../../client/stacks/template";
 import { declaredUserData, userDataConfig } from "../../client/stacks/user-data";
 import { plannedCluster } from "../deploy/deployed-clusters";
 import type { FoundStack } from "./old-stacks";

@@ -3,7 +3,7 @@ import type { Policy } from "../../lib/contracts/policy-format";
 import { VOLUMES_OUTPUT } from "../../lib/contracts/terraform-names";
 import type { DeployedVolume } from "../../client/cluster/volumes/deployed-volumes";
 import type { Texts } from "../deploy/summary/changes";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { parsed } from "../../lib/contracts/attempt";
 import type { StackRunner } from "../../client/terraform/stack-runner";
 import type { OldStack } from "./facts";

@@ -1,6 +1,6 @@
 /** The commands that work on a cluster before its migration. They look at it, reach its machines, and save or restore its data. */
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 
 const WORKING = ["status", "ssh", "cp", "backup", "restore", "recover", "accept-host-key", "lost-machines"];
 

@@ -3,8 +3,7 @@ import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/reques
 import type { BackupCommand } from "../../lib/contracts/requests/reports";
 import type { ReplicaStatus } from "../../lib/contracts/requests/status";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "../../client/cluster/launcher/entry-point";
-import { hasNoLauncher } from "../../client/cluster/launcher/entry-point";
+import { hasNoLauncher, LAUNCHER_DIRECTORY } from "../../client/cluster/launcher/entry-point";
 import type { Ask } from "../../client/cluster/launcher/masters";
 import { LauncherError } from "../../client/cluster/launcher/session";
 import { onHost } from "../../client/cluster/ssh/run";

@@ -1,8 +1,7 @@
 /** Finds the stacks that are in an earlier format, and lets Terraform plan them. It changes nothing. */
 import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
-import { COMMAND } from "../../client/terminal/command-name";
-import { progress } from "../../client/terminal/print";
+import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";

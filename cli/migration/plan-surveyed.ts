@@ -1,5 +1,5 @@
 /** Plans the migration of a cluster from the answers of its machines, wherever an earlier run has left it. */
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { containerData } from "./container-data";
 import type { Facts, OldCluster, Renewal } from "./facts";
 import { READY } from "./journal";

@@ -1,5 +1,5 @@
 /** The plan of a cluster's migration, for people. */
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import type { Copy } from "./container-data";
 import { type ClusterPlan, hasScaledAgents } from "./plan";
 import { sizeOf } from "./saved-data";

@@ -1,7 +1,7 @@
 /** The plan for one cluster: a pure function of what it has stored, and of the new program. */
 import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { liveData, refuseUnset } from "../deploy/kept-data";
-import { type Copy, containerData } from "./container-data";
+import { type ContainerData, containerData, type Copy } from "./container-data";
 import { graceIn, imageIn, memoryIn, dataIn } from "./definitions";
 import {
   type Difference,
@@ -16,18 +16,14 @@ import type { OldCluster, OldStack, StoredTask } from "./facts";
 import { taskEntry } from "./journal";
 import { missingAccess, missingLinks } from "./links";
 import { type DeclaredTask, declaredTasks } from "./program";
-import { savedData } from "./saved-data";
+import { type SavedData, savedData } from "./saved-data";
 import { instancesIn, valueIn } from "./state";
 
 /** What the migration does with a cluster. */
-export interface ClusterPlan extends OldCluster {
+export interface ClusterPlan extends OldCluster, ContainerData, SavedData {
   readonly declared: readonly DeclaredTask[];
   /** The folders that it copies out of containers, unless they are in their volumes already. */
   readonly copies: readonly Copy[];
-  /** Copies whose agent is gone. */
-  readonly lost: readonly Copy[];
-  /** A word `TASK:PATH` for each `VOLUME` that the program declares disposable. */
-  readonly disposed: readonly string[];
   /** The time that tasks get to end. */
   readonly graceSec: number;
   /** The services that stay stopped, also those that were scaled to 0. */

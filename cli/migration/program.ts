@@ -9,11 +9,9 @@ import { sha256 } from "../../lib/contracts/hash";
 import type { TaskSummary } from "../../lib/contracts/summary-format";
 import { taskInfo } from "../../lib/contracts/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { stepInput } from "../../client/stacks/template";
-import { resourcesOf } from "../deploy/summary/changes";
-import { UNKNOWN } from "../deploy/summary/specs";
+import { clusterSummaries, stepInput } from "../../client/stacks/template";
+import { resourcesOf, UNKNOWN } from "../deploy/summary/changes";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
-import { clusterSummaries } from "../../client/stacks/cluster-summary";
 import { mentionedHosts } from "./mentioned-hosts";
 
 /** A synthesized stack. */

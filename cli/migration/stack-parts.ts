@@ -2,9 +2,16 @@
 import { USER_DATA_TAG, userDataChecksum } from "../../lib/contracts/aws-tags";
 import { dependenciesOf, withDependents } from "../deploy/part/dependencies";
 import { type Change, resourcesOf } from "../deploy/summary/changes";
-import { constructPaths, metadataOf } from "../../client/stacks/resource-metadata";
-import { clusterSummaries } from "../../client/stacks/cluster-summary";
-import { changeSteps, type Block, blocksOf, listOf, type Template } from "../../client/stacks/template";
+import {
+  type Block,
+  blocksOf,
+  changeSteps,
+  clusterSummaries,
+  constructPaths,
+  listOf,
+  metadataOf,
+  type Template,
+} from "../../client/stacks/template";
 import { declaredUserData } from "../../client/stacks/user-data";
 import type { Plan } from "../../client/terraform/plan";
 import { isOfTask } from "../deploy/summary/tasks";

@@ -1,7 +1,7 @@
 /** Fits the `main.ts` of a new project to its Compose file. */
 import type { Inspection } from "../../lib/compose/inspection";
 import type { Remedy } from "../../lib/compose/remedies";
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import type { ClusterPlan } from "./cluster-plan";
 import { portsLine, routesLine } from "./cluster-program";
 import { choicesFor } from "./service-flags";

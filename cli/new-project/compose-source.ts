@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { WebPort } from "../../lib/compose/web-port";
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import type { Inspection } from "../../lib/compose/inspection";
 import { applicationName, isGeneric } from "./application-name";
 import type { ClusterOptions } from "./cluster-options";

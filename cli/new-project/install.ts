@@ -66,7 +66,6 @@ function removeDeadLinks(folder: string): void {
   }
 }
 
-/** A package in a lock file. */
 interface Locked {
   /** Its real name, if it is installed under an alias. */
   readonly name?: string;

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
 import { shellWord } from "../../lib/contracts/shell-word";
-import { timedLine } from "../../client/terminal/timed-line";
+import { timedLine } from "../../client/terminal/text";
 import type { Inspection } from "../../lib/compose/inspection";
 import type { ClusterPlan } from "./cluster-plan";
 import { composeSource, isBeside, type SourceOptions } from "./compose-source";

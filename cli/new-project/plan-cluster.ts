@@ -1,4 +1,4 @@
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import type { Inspection } from "../../lib/compose/inspection";
 import { planBackup } from "./backup";
 import type { ClusterOptions } from "./cluster-options";

@@ -1,6 +1,6 @@
 /** The notes of `new` on the ports of a Compose file, and on its own proxy. */
 import { type ListedPort, portList, type PortSummary } from "../../lib/compose/ports/summary";
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import type { ClusterPlan } from "./cluster-plan";
 import { proxyDomainAdvice } from "./domain";
 

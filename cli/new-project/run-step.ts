@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { basename } from "node:path";
-import { timedLine } from "../../client/terminal/timed-line";
+import { timedLine } from "../../client/terminal/text";
 
 /** Number of lines shown from the end of a failed program's output. */
 const SHOWN = 25;

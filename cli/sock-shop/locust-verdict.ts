@@ -1,4 +1,4 @@
-import { COMMAND } from "../../client/terminal/command-name";
+import { COMMAND } from "../../client/terminal/print";
 import { plural } from "../../lib/contracts/plural";
 
 /** Whether the shop passed, and the reason if that differs from Locust's own result. */

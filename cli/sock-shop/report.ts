@@ -1,4 +1,4 @@
-import { milliseconds } from "../../client/terminal/milliseconds";
+import { milliseconds } from "../../client/terminal/text";
 
 /** Measurements of a load test. */
 export interface LoadResult {
@@ -21,7 +21,6 @@ export interface Thresholds {
   readonly maxMs: Readonly<Partial<Record<Percentile, number>>>;
 }
 
-/** Percentiles of the response time that are reported. */
 const PERCENTILES = [50, 90, 95, 99] as const;
 export type Percentile = (typeof PERCENTILES)[number];
 

@@ -1,5 +1,5 @@
 import { plural } from "../../lib/contracts/plural";
-import { textTable } from "../../client/terminal/text-table";
+import { textTable } from "../../client/terminal/text";
 import { Customer, type OnOutcome, type Outcome } from "./customer";
 import { failedOf, type LoadResult } from "./report";
 import { VISIT } from "./visit";

@@ -4,7 +4,6 @@ import { launchingMaster, oneOffDefinition, runOnce, statusText } from "../../cl
 import { progress, warn } from "../../client/terminal/print";
 import { verdictOf } from "./locust-verdict";
 
-/** Settings of the load test's task. */
 interface LoadTestTask {
   readonly image: string;
   readonly clients: number;

@@ -1,7 +1,7 @@
 import type { JobRun, JobState } from "../../lib/contracts/requests/status";
-import { COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/print";
 import { localTime } from "../terminal/past-time";
-import { textTable } from "../terminal/text-table";
+import { textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
 import { mastersOf } from "./launcher";
 

@@ -1,4 +1,4 @@
-import { COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/print";
 
 /**
  * The warning for a service or job whose move to another stack was not finished.

@@ -1,14 +1,15 @@
 /** Finds a deployed cluster for commands that need only its state. They run the program only if the last synth does not lead there. */
-import { synthesizeOnce } from "../stacks/current-stacks";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { synthesizeOnce, wasEdited, whyUnusable } from "../stacks/current-stacks";
 import { stackFolder } from "../stacks/stack-files";
-import { wasEdited, whyUnusable } from "../stacks/stale-stacks";
 import { progress } from "../terminal/print";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { isProject } from "../stacks/cdktf-json";
 import { clusterOf, type DeployedCluster, findCluster } from "./deployed-cluster";
-import { chooseCluster } from "./outputs/cluster-outputs";
+import { chooseCluster, hasCluster, type StackOutputs } from "./outputs/cluster-outputs";
 import { defaultStack } from "./outputs/default-stack";
-import { outputsInStateFiles } from "./outputs/state-files";
+import { readJson } from "../../lib/contracts/text-file";
 
 /** The options `--stack` and `--cluster`. */
 export interface ClusterChoice {
@@ -74,4 +75,19 @@ function repairStacks(project: string): void {
       "the synth has failed, so this command reads only the state; npx cdktf-mesos diff shows the error",
     );
   }
+}
+
+/** The outputs in the state files at cdktf's default place, by stack, if they have a cluster. Reading them needs no synth. */
+function outputsInStateFiles(project: string): Map<string, StackOutputs> {
+  // these files belong to the default workspace
+  if ((process.env.TF_WORKSPACE || "default") !== "default") return new Map();
+  return new Map(
+    fs.readdirSync(project).flatMap((file) => {
+      const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
+      if (stack === undefined) return [];
+      // Terraform leaves an empty file when it moves a state to another backend.
+      const outputs = readJson<{ outputs?: StackOutputs }>(path.join(project, file))?.outputs ?? {};
+      return hasCluster(outputs) ? [[stack, outputs] as const] : [];
+    }),
+  );
 }

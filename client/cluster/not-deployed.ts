@@ -1,2 +1,5 @@
 /** A command has failed because a stack has no outputs yet, or its masters have no launcher. */
 export class NotDeployed extends Error {}
+
+/** A master has none of the cluster's files. The message advises `recover`. */
+export class BlankMaster extends NotDeployed {}

@@ -1,15 +1,10 @@
-import { textTable } from "../terminal/text-table";
+import type { Forwarding } from "../../lib/contracts/summary-format";
+import { textTable } from "../terminal/text";
 
 /** A published port as a router reports it. The fields have the same names in `status --json`. */
-export interface PortState {
-  readonly port: number;
-  /** `tcp` or `udp`. */
-  readonly protocol: string;
+export interface PortState extends Pick<Forwarding, "port" | "protocol" | "taskPort" | "hosts"> {
   readonly task: string;
-  readonly taskPort: number;
   readonly cidrs: readonly string[];
-  /** The host names that a proxy is known to serve there. */
-  readonly hosts?: readonly string[];
   /** Number of replicas that get new connections. */
   readonly copies: number;
 }

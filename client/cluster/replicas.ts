@@ -1,5 +1,5 @@
 import type { ReplicaStatus, TaskStatus } from "../../lib/contracts/requests/status";
-import { COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askAny } from "./launcher";
 import { serviceName } from "./service-names";

@@ -1,7 +1,6 @@
 import { CERTIFICATE_DAYS } from "../../lib/contracts/router";
-import { COMMAND } from "../terminal/command-name";
-import { milliseconds } from "../terminal/milliseconds";
-import { textTable } from "../terminal/text-table";
+import { COMMAND } from "../terminal/print";
+import { milliseconds, textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
 import type { PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";

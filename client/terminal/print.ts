@@ -1,4 +1,14 @@
-import { COMMAND } from "./command-name";
+import { basename } from "node:path";
+
+const ALIASES = ["sock-shop", "cdktf-mesos-tools"];
+
+const typed = basename(require.main?.filename ?? "", ".js");
+
+/** The name of the program that the user typed, for help, hints and errors. */
+export const COMMAND: string = ALIASES.includes(typed) ? typed : "cdktf-mesos";
+
+/** Whether the user typed `sock-shop`. Its help also lists `load-test`, and its `open` implies `--addresses`, which scripts rely on. */
+export const IS_SHOP_ALIAS: boolean = COMMAND === "sock-shop";
 
 /** Prints a result to standard output, and ends the line. */
 export function print(text: string): void {
@@ -25,4 +35,12 @@ export interface Report {
 export function printReport({ lines, ok }: Report): void {
   print(lines.join("\n"));
   process.exitCode = ok ? 0 : 1;
+}
+
+/**
+ * Lets this command finish its work if the reader of its output ends early, as `head` does, or `tee` on Ctrl-C. Without
+ * this, Node would end the command with a stack trace.
+ */
+export function ignoreClosedOutput(): void {
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
 }

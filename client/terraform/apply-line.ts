@@ -1,5 +1,5 @@
 import { eventIn, type StepEvent } from "../../lib/contracts/step-events";
-import { printable } from "../terminal/printable";
+import { printable } from "../terminal/text";
 
 /** An action on a resource, as a plan names it. */
 export type Action = "create" | "update" | "delete";

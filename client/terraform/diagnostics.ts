@@ -1,4 +1,4 @@
-import { printable } from "../terminal/printable";
+import { printable } from "../terminal/text";
 
 /** An error or a warning of Terraform, without its frame and its quotation of the source. */
 export interface Diagnostic {

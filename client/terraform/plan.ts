@@ -3,7 +3,6 @@ import { RUNS_TASKS_TAG } from "../../lib/contracts/aws-tags";
 
 /** The parts that we read of the output of `terraform show -json PLAN`. */
 export interface Plan {
-  readonly format_version?: string;
   readonly prior_state?: { readonly values?: { readonly root_module?: StateModule } };
   readonly resource_changes?: readonly ResourceChange[];
   readonly output_changes?: Readonly<Record<string, OutputChange>>;

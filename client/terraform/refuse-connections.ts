@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { hasStack, readStack } from "../stacks/stack-files";
 import { allResourcesOf, blocksOf, type TemplateResource } from "../stacks/template";
-import { COMMAND } from "../terminal/command-name";
+import { COMMAND } from "../terminal/print";
 
 /** Provisioners that log in to a machine. */
 const REMOTE = ["file", "remote-exec"];

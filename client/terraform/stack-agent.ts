@@ -9,8 +9,7 @@ import {
   USER_AGENTS_VARIABLE,
   userAgents,
 } from "../ssh-keys/user-agents";
-import { metadataOf } from "../stacks/resource-metadata";
-import type { Template } from "../stacks/template";
+import { metadataOf, type Template } from "../stacks/template";
 import { withVariables } from "./variables";
 
 /** A run of Terraform that may log in to machines. */

@@ -1,4 +1,4 @@
-import { printable } from "../../client/terminal/printable";
+import { printable } from "../../client/terminal/text";
 import { type ApplyLine, applyLine } from "../../client/terraform/apply-line";
 
 /** A line about a resource, which is named by the path of its construct, or else by its address; or the end of an apply. */

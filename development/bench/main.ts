@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { dirname, join } from "node:path";
-import { ignoreClosedOutput } from "../../client/terminal/closed-output";
+import { ignoreClosedOutput } from "../../client/terminal/print";
 import { type Findings, verdictTable } from "./goal";
 import { measureAgents } from "./agents/agents";
 import { measureBoot } from "./boot/boot";

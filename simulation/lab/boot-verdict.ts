@@ -1,4 +1,4 @@
-import { textTable } from "../../client/terminal/text-table";
+import { textTable } from "../../client/terminal/text";
 import type { LabMachine } from "./machine";
 
 /** How a machine's boot ended. */

@@ -6,7 +6,7 @@ import { stacksToDestroy } from "../project/stacks-to-destroy";
 import type { SimulatedProject } from "../project/simulated-project";
 import { readCdktfJson } from "../../client/stacks/cdktf-json";
 import type { Interrupt } from "../../client/terminal/interrupt";
-import { timedLine } from "../../client/terminal/timed-line";
+import { timedLine } from "../../client/terminal/text";
 import { bootVerdict, isHealthy, NamedVerdict, verdictLines } from "./boot-verdict";
 import { howToReach } from "./keep-instructions";
 import type { Lab } from "./index";

@@ -1,5 +1,5 @@
 import { howToDeploy, type KeptProject, sshCommand } from "../project/keep-instructions";
-import { textTable } from "../../client/terminal/text-table";
+import { textTable } from "../../client/terminal/text";
 import type { RehearsedProject } from "./rehearsed-project";
 
 /** Instructions for working with a rehearsal that stays up, with commands to copy. */

@@ -3,7 +3,7 @@ import { defaultStacks } from "../project/default-stacks";
 import { leftBehind } from "../aws/account/leftovers";
 import { requireLinux } from "../aws/account/namespace";
 import { onInterrupt } from "../../client/terminal/interrupt";
-import { timedLine } from "../../client/terminal/timed-line";
+import { timedLine } from "../../client/terminal/text";
 import { requirePrograms } from "./needed-programs";
 import { Play, type PlayOptions } from "./steps";
 import { hostOf, type RehearsalReport, versionsOf } from "./rehearsal-report";

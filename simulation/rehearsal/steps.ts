@@ -8,7 +8,7 @@ import {
 } from "../project/narrated-run";
 import { stacksToDestroy } from "../project/stacks-to-destroy";
 import type { Interrupt } from "../../client/terminal/interrupt";
-import { textTable } from "../../client/terminal/text-table";
+import { textTable } from "../../client/terminal/text";
 import { howToReach } from "./keep-instructions";
 import type { MachineSummary } from "./index";
 import type { NamedFault } from "./rehearsal-faults";

@@ -1,4 +1,5 @@
 import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
+import { BlankMaster, NotDeployed } from "../../../client/cluster/not-deployed";
 import * as machineStack from "../../../cli/deploy/machines/machine-stack";
 import { restore } from "../../../cli/commands/restore";
 import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
@@ -70,3 +71,13 @@ describe("a restore from a snapshot", () => {
     expect(await stepsOfRestore(() => Promise.resolve("snap-2"), false)).toEqual(["stop", "apply", "start"]);
   });
 });
+
+it.each([new NotDeployed("deploy first"), new BlankMaster("run: npx cdktf-mesos recover")])(
+  "advises recover once after: %s",
+  async (error) => {
+    jest.mocked(usersOf).mockRejectedValue(error);
+    const project = { cluster: () => Promise.resolve({ volumes: [{ name: "db" }] }) };
+    await expect(restore(project as unknown as DeployedProject, "db", undefined, {})).rejects.toBe(error);
+    expect(error.message.match(/recover/g)).toHaveLength(1);
+  },
+);

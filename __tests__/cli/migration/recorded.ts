@@ -11,7 +11,7 @@ import type { ClusterPlan } from "../../../cli/migration/plan";
 import { type Measure, planSurveyed, type Surveyed } from "../../../cli/migration/plan-surveyed";
 import type { Survey } from "../../../cli/migration/read-facts";
 import type { Files } from "../../../cli/migration/read-tasks";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../../client/stacks/template";
 import { readStack } from "../../../client/stacks/stack-files";
 import { recordedCluster, type RecordedCluster, type RecordedMachine } from "../../fixtures/releases";
 

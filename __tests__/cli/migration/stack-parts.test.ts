@@ -10,12 +10,12 @@ import {
   withUnstarted,
 } from "../../../cli/migration/stack-parts";
 import { instancesIn } from "../../../cli/migration/state";
-import { constructPaths } from "../../../client/stacks/resource-metadata";
 import {
   allResourcesOf,
-  stepInput,
   type Block,
+  constructPaths,
   resourcesOf,
+  stepInput,
   type Template,
 } from "../../../client/stacks/template";
 import { declaredUserData, userDataConfig } from "../../../client/stacks/user-data";

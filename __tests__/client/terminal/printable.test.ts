@@ -1,4 +1,4 @@
-import { printable } from "../../../client/terminal/printable";
+import { printable } from "../../../client/terminal/text";
 import { plainLine } from "../../../machines/launcher/events/changes";
 import { oneLine } from "../../../machines/launcher/jobs/runs";
 

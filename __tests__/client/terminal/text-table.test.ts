@@ -1,4 +1,4 @@
-import { textTable } from "../../../client/terminal/text-table";
+import { textTable } from "../../../client/terminal/text";
 
 describe("textTable", () => {
   it("makes each column as wide as its widest cell, and leaves no blanks at the end", () => {

@@ -4,7 +4,7 @@ import { checkOutRelease } from "../../../development/package/extract-commit";
 import type { Lab } from "../../../simulation/lab";
 import type { CommandRun } from "../../../simulation/project/command-run";
 import type { RunOptions, SimulatedProject } from "../../../simulation/project/simulated-project";
-import { printable } from "../../../client/terminal/printable";
+import { printable } from "../../../client/terminal/text";
 import { LabCluster } from "../lab-cluster";
 
 /** This work tree. */

@@ -12,8 +12,7 @@ import {
   recordedKeys,
 } from "../../../client/cluster/ssh/records";
 import { confirm } from "../../deploy/apply";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, warn } from "../../../client/terminal/print";
+import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { type Machine, machineAt, machinesOf, namedMachine, refusedMachine } from "./machines";
 import { kindOf, shownKeys } from "./shown-keys";
 

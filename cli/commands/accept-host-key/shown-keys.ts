@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { explainedRefusal, WITHOUT_LOGIN } from "../../../client/cluster/ssh/changed-host-key";
 import { type HostKey, recordedKeys, recordsFolder } from "../../../client/cluster/ssh/records";
 import { sshArgs } from "../../../client/cluster/ssh/ssh-args";
-import { printable } from "../../../client/terminal/printable";
+import { printable } from "../../../client/terminal/text";
 import type { Machine } from "./machines";
 
 /** The kinds of keys, as in the names of their files, with their algorithms. */

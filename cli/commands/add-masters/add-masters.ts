@@ -15,8 +15,7 @@ import type { ApplyOptions } from "../../deploy/apply";
 import { inSteps, type Steps } from "../../deploy/steps";
 import { askMasters } from "../../deploy/summary";
 import { resourcesOf } from "../../../client/stacks/template";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
 import { type Growth, growthOf, needsPairing, requireNewHosts } from "./rules";
 

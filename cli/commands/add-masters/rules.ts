@@ -1,8 +1,7 @@
 /** Decides whether a cluster can get more masters, and where an interrupted run continues. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { allResourcesOf, listOf, type Template } from "../../../client/stacks/template";
+import { allResourcesOf, constructPaths, listOf, type Template } from "../../../client/stacks/template";
 import type { Plan, StateResource } from "../../../client/terraform/plan";
-import { constructPaths } from "../../../client/stacks/resource-metadata";
 
 /** Addresses of the resources that are deployed one after another. */
 export interface Growth {

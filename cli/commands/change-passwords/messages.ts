@@ -1,5 +1,5 @@
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { SECRETS_FILE } from "../../new-project/secrets";
 import type { Workloads } from "./pause";
 

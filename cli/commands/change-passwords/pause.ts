@@ -11,8 +11,7 @@ import {
   isStopped,
   type ReplicaStatus,
 } from "../../../client/cluster/replicas";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress } from "../../../client/terminal/print";
+import { COMMAND, progress } from "../../../client/terminal/print";
 import { asRoot } from "../../../client/cluster/as-root";
 import { shellWord } from "../../../lib/contracts/shell-word";
 

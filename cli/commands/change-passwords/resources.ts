@@ -1,9 +1,8 @@
 /** Finds the resources through which a cluster gets its passwords. */
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
-import type { Template } from "../../../client/stacks/template";
+import { constructPaths, type Template } from "../../../client/stacks/template";
 import type { Plan, StateResource } from "../../../client/terraform/plan";
 import { SECRETS_FILE } from "../../new-project/secrets";
-import { constructPaths } from "../../../client/stacks/resource-metadata";
 
 /** Addresses of resources. */
 export interface PasswordResources {

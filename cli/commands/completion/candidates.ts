@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { COMMANDS, loadCommand } from "..";
 import { addClusterOptions, commandIn } from "../../command-line/cluster-options";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../../client/stacks/template";
 import { readProject, stackNames } from "../../../client/stacks/stack-files";
 
 /**

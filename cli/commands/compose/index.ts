@@ -1,8 +1,7 @@
 import { Command } from "commander";
 import { collect } from "../../command-line/parsers";
 import { addServiceFlags, remediesIn, type ServiceFlags } from "../../new-project/service-flags";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print } from "../../../client/terminal/print";
+import { COMMAND, print } from "../../../client/terminal/print";
 
 const HELP = `
 It needs no project and changes nothing. It reads .env and the shell's variables as Docker Compose does, and prints the names

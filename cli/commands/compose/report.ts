@@ -2,11 +2,10 @@ import type { Remedy } from "../../../lib/compose/remedies";
 import { propertyName, routeLines, unsetSecretLines } from "../../new-project/compose-program";
 import { portLines } from "../../new-project/port-advice";
 import { flagFor, remedyLines } from "../../new-project/service-flags";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { plural } from "../../../lib/contracts/plural";
-import { printable } from "../../../client/terminal/printable";
+import { printable, textTable } from "../../../client/terminal/text";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { textTable } from "../../../client/terminal/text-table";
 import type { Inspection } from "../../../lib/compose/inspection";
 
 /** The options of the command. */

@@ -5,7 +5,7 @@ import { IMAGE_VOLUMES_PATH, imageVolumesFolder } from "../../../lib/contracts/d
 import { replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { fullName } from "../../../client/cluster/service-names";
 import type { Declarations } from "../../deploy/summary/declarations";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 
 /** The two arguments. `name` and `path` are the parts of the one that means the cluster. */
 export interface Ends {

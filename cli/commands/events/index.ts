@@ -15,7 +15,6 @@ import { print, warn } from "../../../client/terminal/print";
 import { type ClusterEvent, eventLine, plainEvent } from "./cluster-event";
 import { MergedEvents } from "./merged-events";
 
-/** Options of the `events` command. */
 interface EventsOptions {
   readonly follow?: boolean;
   /** In seconds since 1970. */

@@ -10,7 +10,7 @@ import { endingErrors } from "../../../client/cluster/ssh/session";
 import { loginShellLine, outputLine } from "../../../client/cluster/ssh/login-shell";
 import { printOutput, streamOn } from "../../../client/cluster/ssh/stream";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../../client/cluster/ssh/ssh-args";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { onEndSignals } from "../../../client/terminal/interrupt";
 

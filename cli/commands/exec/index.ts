@@ -8,7 +8,7 @@ import {
   wantsTerminal,
 } from "../../command-line/container-command";
 import { wholeNumber } from "../../command-line/parsers";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { chosenReplicas, loginHost } from "./chosen-replicas";
 import { enterTask } from "./enter-task";
 

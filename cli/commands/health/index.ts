@@ -9,7 +9,7 @@ import { printReport } from "../../../client/terminal/print";
 import type { ResultOf } from "../../../lib/contracts/requests";
 import { serviceHost } from "../../../client/cluster/nodes";
 import { plural } from "../../../lib/contracts/plural";
-import { textTable } from "../../../client/terminal/text-table";
+import { textTable } from "../../../client/terminal/text";
 import { parsed } from "../../../lib/contracts/attempt";
 
 const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
@@ -57,7 +57,6 @@ interface HealthAddress {
   readonly url: string;
 }
 
-/** Health of a service. */
 interface ServiceHealth {
   readonly service: string;
   /** Why it is unhealthy; empty when it is healthy. */

@@ -11,12 +11,10 @@ import { serviceNames, expandedName } from "../../../client/cluster/service-name
 import { SIGNAL_MS } from "../../../client/cluster/ssh/ssh-until-interrupted";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND, warn } from "../../../client/terminal/print";
 import { localTime } from "../../../client/terminal/past-time";
-import { warn } from "../../../client/terminal/print";
 import { type KeptLine, keptLines, lastOfEach } from "./kept-lines";
 
-/** Options of the `logs` command. */
 interface LogsOptions {
   readonly follow?: boolean;
   /** Number of lines from each record and file. */

@@ -1,7 +1,6 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { warn } from "../../../client/terminal/print";
+import { COMMAND, warn } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { withoutExecutor } from "./executor-lines";
 

@@ -1,10 +1,8 @@
 import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { contains } from "../../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries, constructPaths, type Template } from "../../../client/stacks/template";
 import { readProject } from "../../../client/stacks/stack-files";
-import type { Template } from "../../../client/stacks/template";
-import { constructPaths } from "../../../client/stacks/resource-metadata";
 
 /** A task with volumes, as the comment of a synthesized stack lists it. */
 export interface DeclaredTask {

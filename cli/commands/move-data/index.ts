@@ -18,8 +18,7 @@ import { startVolumeData, switchData, unpack } from "../../../client/cluster/vol
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { pause } from "../../../client/cluster/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
 import { makingRoom } from "./make-room";
 import { isOfApplication, recordedTasks } from "./recorded-tasks";

@@ -4,8 +4,7 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { hostOf } from "../../../client/cluster/nodes";
 import { askReplicas, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress } from "../../../client/terminal/print";
+import { COMMAND, progress } from "../../../client/terminal/print";
 
 const POLL_MS = 10_000;
 

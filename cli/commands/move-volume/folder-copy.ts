@@ -3,8 +3,7 @@ import { text } from "node:stream/consumers";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { feed, outputOf, startScript, type Stream } from "../../../client/cluster/ssh/stream";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress } from "../../../client/terminal/print";
+import { COMMAND, progress } from "../../../client/terminal/print";
 
 const SCRIPT = path.join(__dirname, "bin/move-folder");
 const PROGRESS_MS = 10_000;

@@ -11,8 +11,7 @@ import { startUsers, stopUsers, usersOf } from "../../../client/cluster/volumes/
 import type { ApplyOptions } from "../../deploy/apply";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { inSteps, type Steps } from "../../deploy/steps";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
 import { FolderCopy } from "./folder-copy";
 import { describeMove, type Move, movesOf } from "./rules";

@@ -8,14 +8,13 @@ import { withValues } from "../../../client/cluster/state-copy/declared-clusters
 import { declaredUploads } from "../../../client/cluster/volumes/uploads";
 import { resourcesOf } from "../../deploy/summary/changes";
 import { isHostRemoval } from "../../deploy/summary/hosts";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { allResourcesOf, clusterSummaries, type Template } from "../../../client/stacks/template";
 import { readManifest } from "../../../client/stacks/manifest";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
-import { allResourcesOf, type Template } from "../../../client/stacks/template";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { variableArguments, variableValue } from "../../../client/terraform/variables";
 import { recordedServices } from "../../../lib/contracts/data-losses";
-import { printable } from "../../../client/terminal/printable";
+import { printable } from "../../../client/terminal/text";
 import type { StateResource } from "../../../client/terraform/plan";
 import type { RecoverOptions } from "./options";
 

@@ -6,7 +6,7 @@ import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-vo
 import { type Change, inputOf } from "../../deploy/summary/changes";
 import { isHostRemoval } from "../../deploy/summary/hosts";
 import { referenceOf } from "../../../client/stacks/template";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { storedMachines } from "../../../lib/contracts/step-access";
 
 /** The folder of a volume on its host. No task can use a `blocked` one until it gets data. */

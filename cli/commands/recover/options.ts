@@ -1,8 +1,9 @@
 import type { DeployOptions } from "../../deploy/deploy";
+import type { ClusterChoice } from "../../../client/cluster/locate-cluster";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** Options of the command `recover`. */
-export interface RecoverOptions extends DeployOptions {
+export interface RecoverOptions extends DeployOptions, ClusterChoice {
   readonly from?: string;
   /** Ids of backups, by volume. */
   readonly backup?: ReadonlyMap<string, string>;
@@ -10,8 +11,6 @@ export interface RecoverOptions extends DeployOptions {
   readonly fingerprint?: readonly string[];
   readonly abandon?: readonly string[];
   readonly allowUnset?: boolean;
-  readonly stack?: string;
-  readonly cluster?: string;
   readonly key?: string;
 }
 

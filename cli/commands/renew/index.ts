@@ -17,9 +17,8 @@ import { finishCarrying } from "../../../client/cluster/volumes/carry-folders";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { parser } from "../../command-line/parsers";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { plural } from "../../../lib/contracts/plural";
-import { print, progress } from "../../../client/terminal/print";
 import { ALERTS_TASK } from "../../../lib/contracts/monitoring-names";
 import { alertmanagerOf } from "../../../client/cluster/monitoring/alertmanager";
 import { ALL, silence } from "../../../client/cluster/monitoring/silences";
@@ -28,7 +27,6 @@ import { outdatedHosts, renewHost } from "./hosts";
 import { outageOf, reboot, waitingMachines } from "./reboots";
 import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
-/** Options of the `renew` command. */
 interface RenewOptions extends EditOptions {
   /** Only list which machines would be replaced or rebooted. */
   readonly dryRun?: boolean;

@@ -4,7 +4,7 @@ import { relieve } from "../../../client/cluster/machines/relieve";
 import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach, onHost } from "../../../client/cluster/ssh/run";
 import { withOwnLogins } from "../../../client/cluster/ssh/sharing";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { parsed } from "../../../lib/contracts/attempt";
 

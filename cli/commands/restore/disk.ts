@@ -6,8 +6,7 @@ import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { withLateStop } from "../../../client/cluster/volumes/volume-users";
 import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
 import { refuseSnapshotBeforeMigration } from "../../migration/old-commands";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress } from "../../../client/terminal/print";
+import { COMMAND, progress } from "../../../client/terminal/print";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import type { RestoreOptions, Target } from "./files";
 

@@ -29,8 +29,7 @@ import {
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { confirm } from "../../deploy/apply";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";

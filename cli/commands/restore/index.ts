@@ -7,9 +7,8 @@ import { usersOf } from "../../../client/cluster/volumes/volume-users";
 import { clusterHelp } from "../../command-line/help";
 import { skipSynthOption } from "../../command-line/deploy-options";
 import { synthesizeOnce, type SynthOptions } from "../../../client/stacks/current-stacks";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress } from "../../../client/terminal/print";
-import { NotDeployed } from "../../../client/cluster/not-deployed";
+import { COMMAND, progress } from "../../../client/terminal/print";
+import { BlankMaster, NotDeployed } from "../../../client/cluster/not-deployed";
 import { restoreDisk } from "./disk";
 import { printBackups, reportWhenHealthy, restoreFiles, type RestoreOptions, undoRestore } from "./files";
 
@@ -95,7 +94,7 @@ async function servicesOf(cluster: DeployedCluster, volume: DeployedVolume): Pro
     return await usersOf(cluster, [volume]);
   } catch (error) {
     // A deploy would start the services without their data.
-    if (error instanceof NotDeployed && !cluster.migration)
+    if (error instanceof NotDeployed && !(error instanceof BlankMaster) && !cluster.migration)
       error.message += `\nif the server is new or reinstalled, do not deploy, but run: npx ${COMMAND} recover`;
     throw error;
   }

@@ -11,8 +11,7 @@ import {
 } from "../../../client/cluster/replicas";
 import { jobNames } from "../../../client/cluster/jobs";
 import { becomesHealthy, resume } from "../../../client/cluster/service-control";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress, warn } from "../../../client/terminal/print";
+import { COMMAND, progress, warn } from "../../../client/terminal/print";
 import type { Declared } from "../../deploy/declared-services";
 import { runJob } from "./run-job";
 

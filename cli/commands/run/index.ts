@@ -7,8 +7,7 @@ import {
   wantsTerminal,
 } from "../../command-line/container-command";
 import { numberParser, parser } from "../../command-line/parsers";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { warn } from "../../../client/terminal/print";
+import { COMMAND, warn } from "../../../client/terminal/print";
 import { dependencySteps, mentionAbsent, startDependencies } from "./dependencies";
 import { entrypointWords } from "./entrypoint-words";
 import { OFFICIAL_IMAGES } from "./official-images";

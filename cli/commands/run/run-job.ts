@@ -4,8 +4,7 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 import { runLine } from "../../../client/cluster/wait-lines";
 import { NOT_RUN } from "../../../lib/contracts/script-lines";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 
 /**
  * Runs a job now, prints its output, and returns 0, or 1 if the run fails. It goes on if this command is interrupted.

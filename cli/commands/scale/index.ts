@@ -5,9 +5,8 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { declaredReplicas } from "../../../client/cluster/replicas";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import { clusterHelp } from "../../command-line/help";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { plural } from "../../../lib/contracts/plural";
-import { print, progress, warn } from "../../../client/terminal/print";
 import { type Named, serviceName } from "../../../client/cluster/service-names";
 import { checkScale } from "./check";
 

@@ -27,13 +27,11 @@ import {
 import { clusterHelp } from "../../command-line/help";
 import { migrationAdvice } from "../../migration/old-commands";
 import { refuseWhileHalted } from "../../migration/old-commands-status";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { printReport, type Report, warn } from "../../../client/terminal/print";
+import { COMMAND, printReport, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
 import { FAULT_WORDS, protectionRemarks, SCRIPT_WORDS, statusLines, TERMINAL_WORDS } from "./status-table";
 import { askUsage, usageLines } from "./usage";
 
-/** Options of the `status` command. */
 interface StatusOptions {
   readonly json?: boolean;
   readonly watch?: boolean;

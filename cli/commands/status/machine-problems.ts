@@ -7,7 +7,7 @@ import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
 import { ASKED_AGENTS, FULL, percentUsed } from "../../../client/cluster/volumes/volume-states";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 
 /** The folders to which a node writes. Each may have a disk of its own. */
 const FOLDERS =

@@ -6,8 +6,8 @@ import {
   type ReplicaStatus,
   type TaskStatus,
 } from "../../../client/cluster/replicas";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { textTable } from "../../../client/terminal/text-table";
+import { COMMAND } from "../../../client/terminal/print";
+import { textTable } from "../../../client/terminal/text";
 import { plural } from "../../../lib/contracts/plural";
 
 /** The words of `status` that depend on who reads its output. */

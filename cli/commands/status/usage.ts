@@ -4,7 +4,7 @@ import { askAny } from "../../../client/cluster/launcher";
 import { namesByAddress } from "../../../client/cluster/nodes";
 import { replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { progress } from "../../../client/terminal/print";
-import { textTable } from "../../../client/terminal/text-table";
+import { textTable } from "../../../client/terminal/text";
 import type { StatusWords } from "./status-table";
 
 const MIB = 2 ** 20;

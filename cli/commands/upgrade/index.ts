@@ -1,13 +1,13 @@
 /** An upgrade replaces the files of this process. So all modules are loaded before, and the new version runs as another process. */
-import { Command } from "commander";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { Command } from "commander";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { requireTerminal } from "../../deploy/start";
 import { findOrigin } from "../../new-project/packages";
-import { outputFolder } from "../../../client/stacks/stack-files";
+import { outputFolder, readProject } from "../../../client/stacks/stack-files";
 import { print, progress } from "../../../client/terminal/print";
 import { requireSimulatedShell } from "../../../client/terraform/aws-environment";
 import { SafeStop } from "../../../client/terraform/safe-stop";
@@ -15,10 +15,11 @@ import { terraformCommand } from "../../command-line/deploy-options";
 import { breakingLines } from "./changelog";
 import { installVersion } from "./install-version";
 import { findInstallation, type Installation, manifestIn, packageFolder, programOf } from "./installation";
-import { remainingLines } from "./remaining";
 import { chooseSource } from "./source";
+import { runStep } from "../../new-project/run-step";
+import { clusterSummaries } from "../../../client/stacks/template";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
-/** Options of the `upgrade` command. */
 interface UpgradeOptions {
   readonly project?: string;
   readonly deploy: boolean;
@@ -126,4 +127,31 @@ async function deploy(installation: Installation, options: UpgradeOptions, stop:
   fs.rmSync(path.join(outputFolder(installation.project), PENDING), { force: true });
   progress("looking for machines to renew");
   print(["", "The upgrade is deployed.", ...(await remainingLines(installation, stop.signal))].join("\n"));
+}
+
+/** Describes the optional steps that are left after the deploy: machines to renew. */
+async function remainingLines(installation: Installation, signal: AbortSignal): Promise<string[]> {
+  const { project } = installation;
+  const own = [...readProject(project)].flatMap(([stack, template]) =>
+    clusterSummaries(template).flatMap(([, { name, isImported }]) => (isImported ? [] : { name, stack })),
+  );
+  const lines: string[] = [];
+  for (const { name, stack } of own) {
+    const args = ["renew", ...(own.length > 1 ? ["--stack", stack, "--cluster", name] : [])];
+    const renew = `npx cdktf-mesos ${args.map(shellWord).join(" ")}`;
+    try {
+      const found = (
+        await runStep(project, [programOf(installation), ...args, "--dry-run", "--quiet"], signal)
+      ).trim();
+      if (found !== "")
+        lines.push(`Renew the machines of ${name} with ${renew}:`, found.replace(/^/gm, "  "));
+    } catch {
+      lines.push(`The machines of ${name} could not be checked; run ${renew} --dry-run.`);
+    }
+  }
+  if (lines.length === 0) return ["Nothing is left to do."];
+  return [
+    "These steps are optional. They can restart services, which then lose data outside volumes; see docs/upgrade.md.",
+    ...lines,
+  ];
 }

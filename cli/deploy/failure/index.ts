@@ -1,12 +1,10 @@
 /** Explains a failure of Terraform: its causes, and the commands to try next. */
 import * as path from "node:path";
 import { program } from "commander";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { allStepsOf, clusterSummaries } from "../../../client/stacks/template";
 import { hasStack, readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
-import { allStepsOf } from "../../../client/stacks/template";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { naturalOrder } from "../../../client/terminal/natural-order";
-import { printable } from "../../../client/terminal/printable";
+import { COMMAND } from "../../../client/terminal/print";
+import { naturalOrder, printable } from "../../../client/terminal/text";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Diagnostic, diagnosticsIn, isCondition } from "../../../client/terraform/diagnostics";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";

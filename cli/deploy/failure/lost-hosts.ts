@@ -5,7 +5,7 @@ import { nodeNames } from "../../../client/cluster/nodes";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { askVolumes } from "../../../client/cluster/volumes/volume-states";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { outputsOf } from "../../../client/terraform/plan";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";

@@ -1,6 +1,6 @@
 import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
 import { isSuccessLine, type StepEvent, withEventTexts } from "../../../lib/contracts/step-events";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 import type { Diagnostic } from "../../../client/terraform/diagnostics";

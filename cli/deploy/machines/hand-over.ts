@@ -7,8 +7,7 @@ import { HAND_OVER_FOLDER, type HandOver } from "../../../lib/contracts/hand-ove
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { onEach, onHost } from "../../../client/cluster/ssh/run";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** Records on this computer, while no master has them. */

@@ -1,6 +1,6 @@
 import { resourcesOf } from "../summary/changes";
 import { masterLosses } from "../../inspect/plan-guard";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND, print } from "../../../client/terminal/print";
 import { targetsBeside, targetsBesideAgentCheck } from "../agent-check";
 import type { Plan } from "../../../client/terraform/plan";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
@@ -21,7 +21,6 @@ import {
   targetsBesideSubnets,
 } from "../../../client/cluster/machines/outdated";
 import { type OutdatedGroup, outdatedGroups } from "../../../client/cluster/machines/scaling-groups";
-import { print } from "../../../client/terminal/print";
 import { refuseLostData } from "../kept-data";
 import { askAgents, askMasters, summarize } from "../summary";
 import { isOfTask } from "../summary/tasks";

@@ -1,7 +1,7 @@
 /** A plan of `renew`, `replace` or `move-data` also has the user's undeployed edits, and these commands do not ask. */
 import { isStepType } from "../../../client/terraform/plan";
 import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Summary, summaryLines } from "../summary";
 import { type Change, changesOf, type Texts, triggersOf } from "../summary/changes";

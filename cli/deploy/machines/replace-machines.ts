@@ -1,6 +1,6 @@
 import { stackNames } from "../../../client/stacks/stack-files";
 import { print } from "../../../client/terminal/print";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../../client/stacks/template";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import { carryFolders } from "../../../client/cluster/volumes/carry-folders";

@@ -1,5 +1,5 @@
 /** Plans a deploy of some services, which leaves the other changes of their stack pending. */
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import { plural } from "../../../lib/contracts/plural";
 import type { Plan } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";

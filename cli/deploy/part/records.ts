@@ -1,7 +1,6 @@
 /** The state records where services keep their data, and which variables they have. A partial deploy checks and records only its own. */
 import { RECORD_KEY, recordedServices, recordText } from "../../../lib/contracts/data-losses";
-import { metadataOf } from "../../../client/stacks/resource-metadata";
-import { allResourcesOf, type Template } from "../../../client/stacks/template";
+import { allResourcesOf, metadataOf, type Template } from "../../../client/stacks/template";
 import type { Change } from "../summary/changes";
 
 /** A copy of a stack whose records refuse nothing, or undefined if none of them would. */

@@ -8,14 +8,14 @@ import { AMENDMENTS_FILE } from "../../../lib/contracts/amendment-format";
 import { DEPLOY_ID, PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
 import { sha256 } from "../../../lib/contracts/hash";
 import type { BuiltImage, AmendmentEntry } from "../../../lib/contracts/resource-metadata";
-import { metadataOf } from "../../../client/stacks/resource-metadata";
 import {
-  changeSteps,
-  stepInput,
   allResourcesOf,
   type Block,
+  changeSteps,
   listOf,
+  metadataOf,
   provisionersIn,
+  stepInput,
   type Template,
 } from "../../../client/stacks/template";
 import { type Change, isTainted, triggersOf } from "../summary/changes";

@@ -1,7 +1,7 @@
 import { withEventTexts } from "../../../lib/contracts/step-events";
 import { print } from "../../../client/terminal/print";
-import { printable } from "../../../client/terminal/printable";
-import { withConstructPaths } from "../../../client/stacks/resource-metadata";
+import { printable } from "../../../client/terminal/text";
+import { withConstructPaths } from "../../../client/stacks/template";
 import { diagnosticsIn, isCondition } from "../../../client/terraform/diagnostics";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { applyLine } from "../../../client/terraform/apply-line";

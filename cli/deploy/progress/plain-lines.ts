@@ -1,4 +1,4 @@
-import { timedLine } from "../../../client/terminal/timed-line";
+import { timedLine } from "../../../client/terminal/text";
 import { type Row, timeOf, type View } from "./tracker";
 
 /** Longest silence, in seconds. Some CI services end a job that prints nothing for minutes. */

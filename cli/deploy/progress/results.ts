@@ -9,7 +9,7 @@ import { outputsInLocalState } from "../../../client/stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../../client/stacks/stack-files";
 import type { Template } from "../../../client/stacks/template";
 import { print, progress } from "../../../client/terminal/print";
-import { printable } from "../../../client/terminal/printable";
+import { printable } from "../../../client/terminal/text";
 import { stepEventIn } from "../../../client/terraform/apply-line";
 import { jsonIn, runTerraform } from "../../../client/terraform/run-terraform";
 import type { Session } from "../session";
@@ -39,7 +39,6 @@ export class Results {
   private readonly outputs = new Map<string, Promise<StackOutputs | undefined>>();
   /** The reasons why host names have no certificate. */
   private readonly uncertified = new Map<string, string>();
-  /** The clusters whose URLs were printed. */
   private readonly printed: (readonly [ServingCluster, StackOutputs])[] = [];
 
   /** @param chosen the stacks that are deployed */

@@ -1,16 +1,16 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
 import type { StepName } from "../../../lib/contracts/step-inputs";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
 import {
   allResourcesOf,
   type Block,
+  clusterSummaries,
+  constructPaths,
   listOf,
   stepInput,
   stepsIn,
   type Template,
 } from "../../../client/stacks/template";
-import { constructPaths } from "../../../client/stacks/resource-metadata";
 import { tagOf, type Values } from "../../../client/terraform/plan";
 
 /** The kinds of things that have a line of progress, in the order of these lines. */

@@ -1,6 +1,5 @@
 import { isSuccessLine, type StepEvent } from "../../../lib/contracts/step-events";
-import { naturalOrder } from "../../../client/terminal/natural-order";
-import { printable } from "../../../client/terminal/printable";
+import { naturalOrder, printable } from "../../../client/terminal/text";
 import type { ResourceChange, Values } from "../../../client/terraform/plan";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { changesOf } from "../summary/changes";

@@ -5,12 +5,10 @@ import {
   type StackOutputs,
 } from "../../../client/cluster/outputs/cluster-outputs";
 import { frontsOf, isAwsInstance, type KnownRoute, proxySites, urlsOf } from "../../../client/cluster/urls";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
-import { metadataOf } from "../../../client/stacks/resource-metadata";
-import type { Template } from "../../../client/stacks/template";
+import { clusterSummaries, metadataOf, type Template } from "../../../client/stacks/template";
 import { givenUrl } from "../../../client/terminal/cluster-url";
 import type { TaskSummary } from "../../../lib/contracts/summary-format";
-import { isKnown, specIn } from "../summary/specs";
+import { isKnown, specIn } from "../summary/changes";
 import type { Site } from "../url-check/site";
 
 /** A synthesized stack. */

@@ -5,8 +5,7 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { declaredReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { restartOrder } from "../../../client/cluster/restart-order";
 import { restartReplicas } from "../../../client/cluster/restart-replicas";
-import { COMMAND } from "../../../client/terminal/command-name";
-import { progress } from "../../../client/terminal/print";
+import { COMMAND, progress } from "../../../client/terminal/print";
 import type { Job } from "../summary/tasks";
 
 /** The services of a cluster that restart after a pull, in that order. */

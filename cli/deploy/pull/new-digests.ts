@@ -2,7 +2,7 @@
 import type { Found } from "../../../lib/contracts/image-manifest";
 import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
 import type { Pin } from "../../../client/cluster/pins";
-import { UNKNOWN } from "../summary/specs";
+import { UNKNOWN } from "../summary/changes";
 import type { Pull } from "../summary/summary";
 import { isInstalled, type Job } from "../summary/tasks";
 

@@ -3,12 +3,11 @@ import { isFolderImage, isTag } from "../../../lib/contracts/pin-format";
 import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { shortDigest } from "../../../client/cluster/pins";
-import { isTainted, triggersOf } from "./changes";
+import { isKnown, isSame, isTainted, recordedSpecs, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 import { differences, type Redaction } from "./differences";
 import { otherOwners } from "./moves";
 import { settingsOf } from "./settings";
-import { isKnown, isSame, recordedSpecs } from "./specs";
 import type { Job, Task, Tasks } from "./tasks";
 
 /** The result of a comparison. */

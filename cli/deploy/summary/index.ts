@@ -1,5 +1,5 @@
 import type { Pin } from "../../../client/cluster/pins";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";

@@ -1,7 +1,6 @@
-import { byName, isTainted, triggersOf } from "./changes";
+import { byName, isTainted, recordedSpecs, triggersOf } from "./changes";
 import { newVolumeHost, withMasters, withState } from "./comparison";
 import { arrival } from "./moves";
-import { recordedSpecs } from "./specs";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChecked } from "./tasks";
 

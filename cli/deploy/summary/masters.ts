@@ -3,7 +3,7 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { type ClusterOutput, ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
-import { clusterSummaries } from "../../../client/stacks/cluster-summary";
+import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Change, changesOf, uploadsAmendments, stopsTasks, triggersOf } from "./changes";
 import { agreed, type Answers, type Declarations } from "./declarations";

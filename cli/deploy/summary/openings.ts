@@ -1,5 +1,5 @@
 /** Finds the networks that gain access to the ports of a live cluster. */
-import type { ClusterSummary } from "../../../client/stacks/cluster-summary";
+import type { ClusterSummary } from "../../../client/stacks/template";
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, triggersOf } from "./changes";
 

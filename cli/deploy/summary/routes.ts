@@ -1,11 +1,10 @@
-import { stepInput } from "../../../client/stacks/template";
+import { type ClusterSummary, stepInput } from "../../../client/stacks/template";
 import { networksText } from "../../../client/cluster/published-ports";
-import type { ClusterSummary } from "../../../client/stacks/cluster-summary";
 import type { TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Declaration } from "./declarations";
 import { differences } from "./differences";
 import { routeSettings } from "./settings";
-import { isSame, recordedSpecs } from "./specs";
+import { isSame, recordedSpecs } from "./changes";
 import type { Summary } from "./summary";
 import { isInstalled, isRenamed, type Task, type Tasks } from "./tasks";
 

@@ -1,9 +1,8 @@
 /** The numbers of replicas in a plan. The state knows nothing of `scale` and of scaling by load, so they come from the masters. */
 import { policyWords } from "../../../client/cluster/scales";
 import { plural } from "../../../lib/contracts/plural";
-import type { Change } from "./changes";
+import { type Change, isSame, recordedSpecs } from "./changes";
 import type { Answers, Declaration } from "./declarations";
-import { isSame, recordedSpecs } from "./specs";
 import { installedIn, type Task } from "./tasks";
 
 /**

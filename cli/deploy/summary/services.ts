@@ -1,14 +1,13 @@
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
-import type { ClusterSummary } from "../../../client/stacks/cluster-summary";
-import { byName, type Change, isTainted, stopsTasks, triggersOf } from "./changes";
+import type { ClusterSummary } from "../../../client/stacks/template";
+import { byName, type Change, isTainted, recordedSpecs, stopsTasks, triggersOf } from "./changes";
 import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
 import { hasOtherRouting, keepsWebRoutes } from "./routes";
 import { firstReplicas, scalingOf } from "./scales";
-import { recordedSpecs } from "./specs";
 import type { ServiceAction, ServiceItem } from "./summary";
 import {
   addressesOf,

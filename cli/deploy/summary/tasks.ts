@@ -4,10 +4,9 @@ import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import { SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
-import { type Change, inputOf, type Texts, triggersOf } from "./changes";
+import { type Change, inputOf, recordedSpecs, specIn, type Texts, triggersOf } from "./changes";
 import type { Answers, Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
-import { recordedSpecs, specIn } from "./specs";
 import type { Pull } from "./summary";
 
 /** A service or a job that the code declares. */

@@ -1,5 +1,5 @@
-import { COMMAND } from "../../../client/terminal/command-name";
-import { textTable } from "../../../client/terminal/text-table";
+import { COMMAND } from "../../../client/terminal/print";
+import { textTable } from "../../../client/terminal/text";
 import { isStepType } from "../../../client/terraform/plan";
 import { nameList } from "./name-list";
 import type { Cost, Item, OtherResource, ResourceAction, Summary } from "./summary";

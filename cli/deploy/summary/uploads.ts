@@ -7,7 +7,7 @@ import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { readOutputs } from "../../../client/cluster/outputs/read-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { type DeclaredUpload, declaredUploads, UploadSession } from "../../../client/cluster/volumes/uploads";
-import { COMMAND } from "../../../client/terminal/command-name";
+import { COMMAND } from "../../../client/terminal/print";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Change, triggersOf } from "./changes";
 import type { Summary } from "./summary";

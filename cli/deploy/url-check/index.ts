@@ -1,6 +1,6 @@
 /** Requests the URLs of a cluster from this computer. The masters cannot see a provider's firewall, or the DNS of visitors. */
 import { urlsOf } from "../../../client/cluster/urls";
-import { printable } from "../../../client/terminal/printable";
+import { printable } from "../../../client/terminal/text";
 import { causesOf, INTERNAL } from "./causes";
 import type { Network } from "./network";
 import { isLimited, type Page, type Site } from "./site";

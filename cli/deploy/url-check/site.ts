@@ -1,3 +1,4 @@
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import type { KnownRoute } from "../../../client/cluster/urls";
 
 /** A route to check. `hasCertificate` is also true while its certificate is on order. */
@@ -6,16 +7,10 @@ export interface CheckedRoute extends KnownRoute {
 }
 
 /** A cluster as visitors should see it. */
-export interface Site {
+export interface Site extends Pick<DeployedCluster, "fronts" | "internalFronts" | "hasFront"> {
   readonly routes: readonly CheckedRoute[];
-  /** URLs of its load balancers, or else of its agents. */
-  readonly fronts: readonly string[];
-  /** Those of internal load balancers. */
-  readonly internalFronts?: readonly string[];
-  /** Whether this computer must reach those too. Otherwise it only gets a hint if it cannot. */
+  /** Whether this computer must reach the internal fronts too. Otherwise it only gets a hint if it cannot. */
   readonly needsInternal?: boolean;
-  /** Whether something answers there even without routes. */
-  readonly hasFront?: boolean;
   /** Addresses or names of all its agents. */
   readonly agents: readonly string[];
   /** Whether the stack itself opens the provider's firewall. */

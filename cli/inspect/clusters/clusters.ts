@@ -1,6 +1,11 @@
-import { clusterSummaries, type ClusterSummary } from "../../../client/stacks/cluster-summary";
-import { metadataOf, pathOf } from "../../../client/stacks/resource-metadata";
-import { allResourcesOf, listOf } from "../../../client/stacks/template";
+import {
+  allResourcesOf,
+  clusterSummaries,
+  type ClusterSummary,
+  listOf,
+  metadataOf,
+  pathOf,
+} from "../../../client/stacks/template";
 import type { Policy } from "../../../lib/contracts/policy-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import type { TaskSummary } from "../../../lib/contracts/summary-format";

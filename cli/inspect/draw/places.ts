@@ -1,5 +1,5 @@
-import { pathOf } from "../../../client/stacks/resource-metadata";
 import {
+  pathOf,
   referenceOf,
   resourcesOf,
   type Template,

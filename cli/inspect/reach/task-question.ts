@@ -1,15 +1,15 @@
 /** Answers whether one task can reach another, why, and what to declare if it cannot. */
-import type { Outcome } from "../../../lib/contracts/policy-advice";
-import type { PolicyLink } from "../../../lib/contracts/policy-format";
-import { DNS_PORT } from "../../../lib/contracts/ports";
-import type { Cluster, Member } from "../clusters";
 import {
   accessAdvice,
   accessFor,
   hasAccess,
   linkAdvice,
+  type Outcome,
   outcomeOf,
 } from "../../../lib/contracts/policy-advice";
+import type { PolicyLink } from "../../../lib/contracts/policy-format";
+import { DNS_PORT } from "../../../lib/contracts/ports";
+import type { Cluster, Member } from "../clusters";
 import { MACHINES, titleOf } from "./task-list";
 
 /** A port; without a number, any port. */

@@ -2,8 +2,7 @@
 import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
 import { withOldLaunchers } from "../../../cli/migration/old-launcher";
 import type { DeployedCluster } from "../deployed-cluster";
-import { NotDeployed } from "../not-deployed";
-import { missingProgramFix } from "../ssh/run";
+import { missingProgram } from "../ssh/run";
 import { Masters } from "./masters";
 import { overSsh } from "./over-ssh";
 import { LauncherError, type Listeners } from "./session";
@@ -39,7 +38,7 @@ export async function askAny<Name extends RequestName>(
     const { host, code } = error;
     const message = `no master could be queried: ${error.message}`;
     if (code !== "no-launcher") throw new LauncherError(host, code, message);
-    throw new NotDeployed(`${message}; ${missingProgramFix(cluster, host)}`);
+    throw missingProgram(cluster, host, message);
   }
 }
 

@@ -1,5 +1,5 @@
 import { ALERTMANAGER_PORT, ALERTS_TASK, HEARTBEAT } from "../../../lib/contracts/monitoring-names";
-import { COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { firstToAnswer } from "../ssh/run";
 import { type AskService, serviceThrough } from "./ask-service";

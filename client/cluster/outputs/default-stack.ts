@@ -1,4 +1,4 @@
-import { clusterSummaries } from "../../stacks/cluster-summary";
+import { clusterSummaries } from "../../stacks/template";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { hasDeclared } from "./cluster-outputs";
 

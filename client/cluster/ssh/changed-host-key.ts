@@ -1,7 +1,6 @@
 /** Explains that ssh has refused the host key of a machine. */
 import { spawnSync } from "node:child_process";
-import { COMMAND } from "../../terminal/command-name";
-import { warn } from "../../terminal/print";
+import { COMMAND, warn } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { ownersOf, recordText } from "./records";
 import { isClosed, socketIn } from "./sharing";

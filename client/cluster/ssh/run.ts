@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
-import { COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
-import { NotDeployed } from "../not-deployed";
+import { BlankMaster, NotDeployed } from "../not-deployed";
 import { explainedRefusal, refusalIn } from "./changed-host-key";
 import { RAN_NOTHING, runSession, runSessionSync, type Session, type SessionOptions } from "./session";
 import { NO_SHELL } from "./login-shell";
@@ -24,7 +24,6 @@ export interface RemoteRun {
 
 const PROXY_ENDED = /Connection closed by UNKNOWN|_exchange_identification: Connection closed/;
 
-/** The sockets that a session is opening. */
 const opening = new Set<string>();
 
 /** How long other sessions wait for such a socket, in milliseconds. If the machine is down, they should all time out together. */
@@ -89,20 +88,21 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
     errors.push(`${master}: ${run.stderr}`);
     if (run.status === SSH_COULD_NOT_CONNECT) continue;
     if (!/command not found|No such file/.test(run.stderr)) break;
-    throw new NotDeployed(
-      `no master could be queried: ${errors.join("; ")}; ${missingProgramFix(cluster, master)}`,
-    );
+    throw missingProgram(cluster, master, `no master could be queried: ${errors.join("; ")}`);
   }
   throw new Error(`no master could be queried: ${errors.join("; ")}`);
 }
 
-/** The fix for a master that lacks one of our programs. */
-export function missingProgramFix(cluster: DeployedCluster, master: string): string {
+/** The error for a master that lacks one of our programs, with the fix. */
+export function missingProgram(cluster: DeployedCluster, master: string, problem: string): NotDeployed {
   if (isBlank(cluster, master))
-    return `it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`;
-  return cluster.migration
+    return new BlankMaster(
+      `${problem}; it has none of the cluster's files; to set it up again, run: npx ${COMMAND} recover`,
+    );
+  const fix = cluster.migration
     ? `to finish the migration, run: npx ${COMMAND} deploy`
     : "deploy the stack of the services first";
+  return new NotDeployed(`${problem}; ${fix}`);
 }
 
 const BLANK = 3;

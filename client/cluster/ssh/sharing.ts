@@ -68,7 +68,6 @@ export function isClosed(socket: string): boolean {
   return spawnSync("ssh", args).status !== 0;
 }
 
-/** The socket of a login's connection, if that is open. */
 function openSocket(login: Login, sharing: Sharing): string | undefined {
   const openers = sharing === "detached" ? ["detached"] : ["detached", "open"];
   return openers.flatMap((opener) => sockets.get(`${opener} ${lineOf(login)}`) ?? []).find(fs.existsSync);

@@ -1,7 +1,7 @@
 /** The masters of a cluster on own hosts keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { progress, warn } from "../../terminal/print";
-import { printable } from "../../terminal/printable";
+import { printable } from "../../terminal/text";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { runTerraform } from "../../terraform/run-terraform";
 import { withKeyAgents } from "../ssh/key-agent";

@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { attempt } from "../../../lib/contracts/attempt";
-import { printable } from "../../terminal/printable";
+import { printable } from "../../terminal/text";
 import type { DeployedCluster } from "../deployed-cluster";
 import { machineLogin } from "../ssh/login";
 import { onHost } from "../ssh/run";

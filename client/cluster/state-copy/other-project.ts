@@ -1,7 +1,7 @@
 /** Two projects may have the same names for cluster and stack. Only their services show that they are not clones of each other. */
 import { allResourcesOf, type Template } from "../../stacks/template";
-import { COMMAND } from "../../terminal/command-name";
-import { printable } from "../../terminal/printable";
+import { COMMAND } from "../../terminal/print";
+import { printable } from "../../terminal/text";
 
 /** The resource of `teardown.ts` in the library, which has a key for each service and job. */
 const TASKS = /Teardown_Services/;

@@ -2,8 +2,7 @@
 import { randomUUID } from "node:crypto";
 import * as path from "node:path";
 import { gzipSync } from "node:zlib";
-import { COMMAND } from "../../terminal/command-name";
-import { progress, warn } from "../../terminal/print";
+import { COMMAND, progress, warn } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { ownName } from "./holder";
 import type { LocalCopy } from "./local-copy";

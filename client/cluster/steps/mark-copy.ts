@@ -75,10 +75,14 @@ export async function markCopy(input: StepInputs["mark-copy"]): Promise<void> {
       const question = { cluster, args: args.map(String), data: tokens.join(" "), isQuiet: true };
       const { status, answer } = await askMaster(master, scratch, question);
       isMarked ||= answer?.kind === "marked";
-      if (status !== REFUSED || answer === undefined) break;
-      if (answer.kind !== "locked" || !answer.token.endsWith(BRIEF) || Date.now() >= until) {
+      if (status !== REFUSED) break;
+      if (answer?.kind !== "locked" || !answer.token.endsWith(BRIEF) || Date.now() >= until) {
         notes.noteRefusal(lineage, serial);
-        throw refusal(answer, cluster, { stack: settings.stack, file: notes.file });
+        throw answer === undefined
+          ? new Error(
+              `a master of ${cluster} has refused, and its reason did not arrive; the cluster was not changed. Run: npx cdktf-mesos deploy`,
+            )
+          : refusal(answer, cluster, { stack: settings.stack, file: notes.file });
       }
       await sleep(1_000);
     }

@@ -1,8 +1,7 @@
 /** Describes backups for people. */
 import { isCutOff, isDatedAhead } from "../../../lib/contracts/backup-format";
 import { ageText, localTime } from "../../terminal/past-time";
-import { printable } from "../../terminal/printable";
-import { textTable } from "../../terminal/text-table";
+import { printable, textTable } from "../../terminal/text";
 import { EMPTY, type Identity, identityIn, tagValue, UNTAGGED } from "./backup-choice";
 import type { Backup } from "./restic";
 

@@ -1,6 +1,6 @@
 /** Protects backups that a job keeps on the root disk of a machine on AWS. */
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { printable } from "../../terminal/printable";
+import { printable } from "../../terminal/text";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onHost } from "../ssh/run";
 import { jobFolders } from "./job-repositories";

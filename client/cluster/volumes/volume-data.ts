@@ -1,8 +1,7 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
-import { COMMAND } from "../../terminal/command-name";
-import { print, warn } from "../../terminal/print";
+import { COMMAND, print, warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import {
   feed,

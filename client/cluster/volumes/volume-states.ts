@@ -1,6 +1,6 @@
-import { COMMAND } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/print";
 import { ageText } from "../../terminal/past-time";
-import { textTable } from "../../terminal/text-table";
+import { textTable } from "../../terminal/text";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onEach } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";

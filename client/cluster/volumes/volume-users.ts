@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { ignoreClosedOutput } from "../../terminal/closed-output";
-import { COMMAND } from "../../terminal/command-name";
-import { progress } from "../../terminal/print";
+import { COMMAND, ignoreClosedOutput, progress } from "../../terminal/print";
 import { isMereInterrupt, SafeStop } from "../../terraform/safe-stop";
 import type { DeployedCluster } from "../deployed-cluster";
 import { askJobs } from "../jobs";

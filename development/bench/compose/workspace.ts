@@ -7,7 +7,7 @@ import { removeTree } from "../../../simulation/aws/account/remove-tree";
 import { endProcessesOf } from "../../../simulation/aws/account/stale-processes";
 import type { CommandRun } from "../../../simulation/project/command-run";
 import type { RehearsedProject } from "../../../simulation/rehearsal/rehearsed-project";
-import { timedLine } from "../../../client/terminal/timed-line";
+import { timedLine } from "../../../client/terminal/text";
 
 const LIMIT_SEC = 600;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];

@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import type { TerraformStack } from "cdktf";
 import { MesosJob, MesosTask, TaskImage } from "../../../../lib";
-import type { Template } from "../../../../client/stacks/template";
-import { constructPaths } from "../../../../client/stacks/resource-metadata";
+import { constructPaths, type Template } from "../../../../client/stacks/template";
 import { testCluster, testStack } from "../../../support/stacks";
 
 /** A stack with its comments, which have the paths of constructs and the summaries of clusters. */

@@ -1,4 +1,4 @@
-import { UNKNOWN } from "../../../../cli/deploy/summary/specs";
+import { UNKNOWN } from "../../../../cli/deploy/summary/changes";
 import { differences } from "../../../../cli/deploy/summary/differences";
 import { type Routes, routeSettings } from "../../../../cli/deploy/summary/settings";
 

@@ -1,4 +1,4 @@
-import { isPlainText } from "../../../../cli/deploy/summary/plain-text";
+import { isPlainText } from "../../../../cli/deploy/summary/differences";
 
 test.each([
   ["LEVEL", "debug"],
