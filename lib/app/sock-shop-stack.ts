@@ -56,7 +56,8 @@ export class SockShopStack extends TerraformStack {
       masters: withLogins(facts.masters, settings),
       ...(settings.onOwnHosts !== true && { agentRoleArns, masterType: settings.masterType }),
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },
-      agentCount: countOfAll(settings, groups),
+      agentCount:
+        (settings.mastersRunTasks ? settings.masterCount : 0) + settings.agentCount + groupedAgents(groups),
       mastersRunTasks: settings.hasCombinedHost ?? settings.mastersRunTasks,
       agentResources: sizeOfAll(this, settings, groups),
       plainMesos: false,
@@ -103,10 +104,6 @@ function withLogins(deployed: readonly MesosHost[], { ownMasters }: Settings): M
 function volumesOf(cluster: IMesosCluster, settings: Settings): Record<string, IVolume> {
   const agent = volumeMachine(settings);
   return Object.fromEntries(SHOP_VOLUMES.map((name) => [name, Volume.fromId(cluster, `${name}@${agent}`)]));
-}
-
-function countOfAll({ agentCount, masterCount, mastersRunTasks }: Settings, groups: GroupSettings): number {
-  return (mastersRunTasks ? masterCount : 0) + agentCount + groupedAgents(groups);
 }
 
 /** CPUs and memory that each agent offers; undefined if that is unknown, or may differ between them. */

@@ -22,8 +22,3 @@ export interface Amendment {
   /** The connections that it may open. This applies to running tasks, too. */
   readonly policy?: Policy;
 }
-
-/** Whether a value is a JSON object. */
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}

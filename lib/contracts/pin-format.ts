@@ -1,5 +1,5 @@
 /** The formats in which commands, deploys and launchers exchange the digests of tags. */
-import { createHash } from "crypto";
+import { sha256 } from "./hash";
 
 /** Whether an image is built from a folder. Its tag is a hash. */
 export function isFolderImage(image = ""): boolean {
@@ -13,7 +13,7 @@ export function isTag(image: string): boolean {
 
 /** Stands for an image with its tag in file names and arguments. The name itself may be a sensitive value. */
 export function tagKey(tag: string): string {
-  return createHash("sha256").update(tag).digest("hex").slice(0, 16);
+  return sha256(tag).slice(0, 16);
 }
 
 /** The digest at which a service or a job keeps its tag. */

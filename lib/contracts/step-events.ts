@@ -1,4 +1,5 @@
 /** The events that a provisioner's step reports. Terraform passes on only lines of text, so each event is one. */
+import { attempt } from "./attempt";
 
 /** The command `cdktf-mesos` sets this variable to get events as JSON. Without it, a step prints only their texts. */
 export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
@@ -65,11 +66,8 @@ export function eventIn(line: string, clean = (text: string): string => text): S
           .map((one) => clean(one))
           .join("\n")
       : value;
-  try {
-    return line.startsWith(MARK) ? (JSON.parse(line.slice(MARK.length), revive) as StepEvent) : undefined;
-  } catch {
-    return undefined;
-  }
+  if (!line.startsWith(MARK)) return undefined;
+  return attempt(() => JSON.parse(line.slice(MARK.length), revive) as StepEvent);
 }
 
 /** Replaces the events in a line of Terraform by their texts. Each further line of a text gets the same prefix. */

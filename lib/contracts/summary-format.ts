@@ -24,9 +24,10 @@ export interface ClusterSummary {
 
 /** Agents of the same kind. */
 export interface AgentSummary {
+  /** Absent for the agents that every cluster has. */
   readonly group?: string;
   readonly count?: number;
-  /** Greatest number, if AWS changes it. */
+  /** Greatest number, if AWS changes it. `count` is the least then. */
   readonly maxCount?: number;
 }
 

@@ -15,12 +15,8 @@ export function decodeText(bytes: Buffer, fatal = false): string {
  */
 export function readText(file: string | number): string {
   const bytes = readFileSync(file);
-  try {
-    const text = decodeText(bytes, true);
-    if (!text.includes("\0")) return text;
-  } catch {
-    // reported below
-  }
+  const text = attempt(() => decodeText(bytes, true));
+  if (text !== undefined && !text.includes("\0")) return text;
   throw new Error("the text must be UTF-8, got another encoding; save it again as UTF-8");
 }
 

@@ -32,7 +32,6 @@ export enum SecurityCheck {
 /** A problem that a `SecurityGuard` found. */
 interface Finding {
   readonly check: SecurityCheck;
-  /** Path of the construct. */
   readonly path: string;
   /** Description of the problem, without the path. */
   readonly problem: string;
@@ -123,7 +122,6 @@ export class SecurityGuard implements IAspect {
   }
 }
 
-/** Problems of these constructs of a stack. */
 function findingsOf(stack: TerraformStack, constructs: ReadonlyMap<string, IConstruct>): Finding[] {
   const configuration = configurationOf(stack);
   const resources = resourcesOf(configuration).map((one) => [one.path, one] as const);

@@ -41,7 +41,8 @@ export function usageOf(
   for (const { type, block } of resourcesOf(configuration)) {
     if (!counts(block)) continue;
     const instances = instancesOf(block);
-    for (const [item, amount] of usesOf(type, block, templateOf(block, configuration))) {
+    const template = configuration.resource?.aws_launch_template?.[launchTemplateId(block)];
+    for (const [item, amount] of usesOf(type, block, template)) {
       const name = instances === undefined ? `${item} in a number that only Terraform knows` : item;
       sums.set(name, (sums.get(name) ?? 0) + amount * (instances ?? 1));
     }
@@ -53,8 +54,4 @@ export function usageOf(
 /** Number of instances of a resource; undefined if only Terraform knows it. */
 function instancesOf({ count = 1, for_each: each }: Block): number | undefined {
   return typeof count === "number" && each === undefined ? count : undefined;
-}
-
-function templateOf(group: Block, { resource = {} }: Configuration): Block | undefined {
-  return resource.aws_launch_template?.[launchTemplateId(group)];
 }

@@ -50,7 +50,6 @@ export function deterministicGzip(data: string | Buffer): Buffer {
   return withoutSystem(Buffer.from(pako.gzip(Buffer.from(data), { level: 9, legacyHash: false })));
 }
 
-/** Sets the operating system in the header to "unknown". */
 function withoutSystem(gzipped: Buffer): Buffer {
   gzipped[9] = 255;
   return gzipped;

@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { machineText } from "../machine/machine-text";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
@@ -22,10 +23,12 @@ import {
   PROMETHEUS_PORT,
   STANDBY_TASK,
 } from "../contracts/monitoring-names";
-import { pageFiles, shippedText } from "./shipped-text";
 import { prometheusConfig } from "./scrape-config";
 import { rules } from "./rules/rules";
 import type { WatchedTask } from "./watched-tasks";
+
+/** Lines that are comments in sh, CSS or JavaScript. Selectors of CSS for ids have no blank after their `#`. */
+const COMMENT = /^(?:#(?:[ !]|$)|\/\/|\/\*\*?(?: |$)|\*\/|\* (?!\{)|\*$)/;
 
 /** A task of the monitoring, apart from its cluster. */
 export type OwnTask = Omit<MesosTaskProps, "cluster">;
@@ -178,4 +181,19 @@ export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
     clusterAccess: options.clusterAccess,
     healthCheck: HealthCheck.http(ALERTMANAGER_PORT, "/-/ready"),
   };
+}
+
+/** A script or a file of the page, without comments and indentation: it travels in the definition of a task, whose size is limited. */
+function shippedText(file: string): string {
+  const lines = machineText(join(__dirname, file)).split("\n");
+  return lines
+    .map((line) => line.trim())
+    .filter((line) => line !== "" && !COMMENT.test(line))
+    .join("\n");
+}
+
+/** The files of the page by their paths, sorted. Its scripts query Prometheus, which serves them. Any change restarts Prometheus. */
+function pageFiles(): Record<string, string> {
+  const names = readdirSync(join(__dirname, "page")).filter((name) => /^\w+\.(?:html|css|mjs)$/.test(name));
+  return Object.fromEntries(names.sort().map((name) => [`page/${name}`, shippedText(`page/${name}`)]));
 }

@@ -143,7 +143,6 @@ export class ImportedNetwork extends Construct implements INetwork {
   }
 }
 
-/** All ranges of the VPC. */
 function vpcRanges(scope: Construct, { vpcCidr, secondaryCidrs = [] }: NetworkAttributes): Cidr[] {
   refuseUnknownList(scope, "secondaryCidrs", secondaryCidrs);
   return [

@@ -7,11 +7,11 @@ import {
   TerraformProvider,
   TerraformResource,
   TerraformStack,
-  Token,
 } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { shellWord } from "../contracts/shell-word";
+import { known } from "./value-checks";
 
 /** The source of a construct's provider. */
 interface Choice {
@@ -160,8 +160,4 @@ function isAwsProvider(one: unknown): one is AwsProvider {
 
 function isSameStack(one: IConstruct, other: IConstruct): boolean {
   return TerraformStack.of(one) === TerraformStack.of(other);
-}
-
-function known(text: string | undefined): string | undefined {
-  return Token.isUnresolved(text) ? undefined : text;
 }

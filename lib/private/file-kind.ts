@@ -1,11 +1,9 @@
 import * as fs from "node:fs";
-import type { Stats } from "node:fs";
-
 /** As in git, a file is only executable or not: other rights differ from one computer to the next. */
 export type FileKind = "file" | "program" | "link" | "folder";
 
 /** Sockets, pipes and devices have none. */
-export function kindOf(stats: Stats): FileKind | undefined {
+export function kindOf(stats: fs.Stats): FileKind | undefined {
   if (stats.isSymbolicLink()) return "link";
   if (stats.isDirectory()) return "folder";
   if (!stats.isFile()) return undefined;

@@ -1,8 +1,9 @@
 import { type IConstruct } from "constructs";
 import { App, LocalBackend } from "cdktf";
-import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { readJson } from "../contracts/text-file";
 import { dataFolder } from "./local-state";
 import { writableStackFolder } from "./synth-output";
 
@@ -52,12 +53,8 @@ export function keepRecordedBackend(
 }
 
 function read(file: string): Recorded | undefined {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as Recorded;
-  } catch {
-    // without a record there is nothing to update, and Terraform reports a broken one
-    return undefined;
-  }
+  // without a record there is nothing to update, and Terraform reports a broken one
+  return readJson<Recorded>(file);
 }
 
 /** Whether two paths are the same state file. If the old one is missing, the folder of the project was probably renamed. */

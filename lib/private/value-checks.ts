@@ -3,6 +3,11 @@ import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { PropertyError } from "../errors";
 
+/** A value, unless only Terraform knows it. */
+export function known<T>(value: T): T | undefined {
+  return Token.isUnresolved(value) ? undefined : value;
+}
+
 /** A value in a message. The text of a token would mean nothing to the user. */
 export function shown(value: unknown): string {
   return Token.isUnresolved(value) ? "a token" : JSON.stringify(value);

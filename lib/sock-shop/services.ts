@@ -226,7 +226,6 @@ function host(service: string): string {
   return `${service}.${TASK_DOMAIN}`;
 }
 
-/** Settings that all Java services share. */
 function java(options: readonly string[], check: HealthCheckOptions = {}) {
   return {
     command: ["/usr/local/bin/java.sh", "-jar", "/usr/src/app/app.jar", "--port=80", ...options],

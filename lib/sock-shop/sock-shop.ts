@@ -216,7 +216,6 @@ function refuseTooManyReplicas(scope: Construct, { cluster, copies = 1 }: SockSh
   );
 }
 
-/** How many replicas of a service run, and where. */
 function replicasOf(
   { onEveryAgent, keepsData }: SockShopService,
   { cluster, copies = 1 }: SockShopProps,

@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
-import { type CheckedService, MOST_REPLICAS } from "../../../lib/contracts/requests/by-hand";
+import { MOST_REPLICAS } from "../../../lib/contracts/definition-format";
+import type { CheckedService } from "../../../lib/contracts/requests/by-hand";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { declaredReplicas } from "../../../client/cluster/replicas";

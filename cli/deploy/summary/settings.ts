@@ -1,5 +1,5 @@
 /** Lists the settings of a spec by the names that a plan gives them. */
-import { isObject } from "../../../lib/contracts/amendment-format";
+import { isObject } from "../../../lib/contracts/attempt";
 import {
   type ContainerSpec,
   type Init,

@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { attempt } from "../../contracts/attempt";
+import { readJson } from "../../contracts/text-file";
 import type { SettingValues } from "../settings/schema";
 
 /** Settings of a deployed stack, as far as they are known. */
@@ -42,10 +43,6 @@ export function hasAwsResources(stateFile: string | undefined): boolean {
 /** A missing or broken file counts as empty, because Terraform reports the problem. */
 function managedResources(stateFile: string | undefined): StateResource[] {
   if (stateFile === undefined) return [];
-  try {
-    const { resources = [] } = JSON.parse(readFileSync(stateFile, "utf8")) as { resources?: StateResource[] };
-    return resources.filter(({ mode }) => mode === "managed");
-  } catch {
-    return [];
-  }
+  const state = readJson<{ resources?: StateResource[] }>(stateFile);
+  return attempt(() => state?.resources?.filter(({ mode }) => mode === "managed")) ?? [];
 }

@@ -1,7 +1,8 @@
+import { isObject } from "../../contracts/attempt";
 import { type AptPackage, ArtifactSource, type DownloadOptions } from "../../machine/artifact-source";
 import type { NodeArtifacts } from "../../mesos/node/node-artifacts";
 import type { NodeOptions } from "../../mesos/node/node-options";
-import { isObject, type Keys, listOf, objectOf, optional, refusal } from "./kinds";
+import { type Keys, listOf, objectOf, optional, refusal } from "./kinds";
 
 /** Sources from which machines install their components, as set in cdktf.json. */
 export type ArtifactSettings = Pick<NodeOptions, "artifacts" | "artifactMirror" | "artifactFolder">;

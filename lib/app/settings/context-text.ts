@@ -1,5 +1,6 @@
+import { isObject } from "../../contracts/attempt";
 import { shellWord } from "../../contracts/shell-word";
-import { isObject, type PlainKind, refusal, TEXT } from "./kinds";
+import { type PlainKind, refusal, TEXT } from "./kinds";
 
 /**
  * Writes a value of `cdktf.json` into a command as one word for a shell.

@@ -1,3 +1,5 @@
+import { isObject } from "../../contracts/attempt";
+
 /** A kind of value in `cdktf.json`. */
 export interface Kind<T> {
   /**
@@ -136,7 +138,12 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
       if (!isObject(value)) throw refusal(place, `be ${whole}`, value);
       const entries = Object.entries(value).flatMap(([key, one]) => {
         const kind = kinds.get(key);
-        if (kind === undefined) throw unknownKey(`${place}.${key}`, name, [...kinds.keys()]);
+        if (kind === undefined) {
+          const known = [...kinds.keys()].join(", ");
+          throw new Error(
+            `context.${place}.${key} in cdktf.json is not a key of ${name}; there are ${known}`,
+          );
+        }
         return one === undefined && kind.isOptional ? [] : [[key, kind.read(one, `${place}.${key}`)]];
       });
       const missing = required.filter((key) => !(key in value));
@@ -146,15 +153,6 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
       return Object.fromEntries(entries) as T;
     },
   };
-}
-
-function unknownKey(place: string, name: string, known: readonly string[]): Error {
-  return new Error(`context.${place} in cdktf.json is not a key of ${name}; there are ${known.join(", ")}`);
-}
-
-/** Whether a value from cdktf.json is an object, and not a list. */
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** The error for a value below `context` in cdktf.json that breaks a rule, such as `be a string`. */

@@ -1,4 +1,5 @@
-import { isObject, type Kind, mapOf, number, refusal, TEXT, texts, TRUE_OR_FALSE } from "./kinds";
+import { isObject } from "../../contracts/attempt";
+import { type Kind, mapOf, number, refusal, TEXT, texts, TRUE_OR_FALSE } from "./kinds";
 
 /** Location of the states in S3, and how Terraform connects to it: the checked `context.state` of cdktf.json. */
 export interface S3State {

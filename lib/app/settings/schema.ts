@@ -148,7 +148,6 @@ const SETTINGS = {
 /** Name of a setting: its key in `context` of cdktf.json. */
 export type SettingName = keyof typeof SETTINGS;
 
-/** Value of a row of the schema. */
 type ValueOf<Row extends ContextKey<unknown>> = ReturnType<Row["kind"]["read"]>;
 
 /** The settings by name. They shape the configuration itself, so they must be known when it is synthesized. */

@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import {
   Annotations,
   App,
@@ -18,9 +18,10 @@ import { keepRecordedBackend } from "../../private/recorded-backend";
 
 import { S3_STATE, type S3State } from "../settings/s3-state";
 import { hasTerraform, NO_TERRAFORM } from "./terraform-program";
-import { workspaceInS3, workspaceOfLocal } from "./workspace";
-import { selectedWorkspace, WORKSPACES } from "../../private/local-state";
+import { dataFolder, selectedWorkspace, WORKSPACES } from "../../private/local-state";
 import type { Environment } from "../settings/read-settings";
+
+const DEFAULT = "default";
 
 /** Location of the Terraform state of each stack. It never depends on the working directory. */
 export class StateLocation {
@@ -152,4 +153,30 @@ function override(element: TerraformElement, options: Record<string, unknown>, p
 function literal<T>(value: T): T {
   const text = (_: string, inner: unknown) => (typeof inner === "string" ? terraformLiteral(inner) : inner);
   return JSON.parse(JSON.stringify(value), text) as T;
+}
+
+/**
+ * Terraform expression, in its own language, for the workspace with the local state of another stack: the same one if the stack has
+ * a state there, else `default`.
+ */
+function workspaceOfLocal(stackName: string): string {
+  const file = `${terraformLiteral(`../${stackName}/${WORKSPACES}`)}/\${terraform.workspace}/terraform.tfstate`;
+  return `fileexists("${file}") ? terraform.workspace : "${DEFAULT}"`;
+}
+
+/**
+ * Terraform expression, in its own language, for the workspace with the state of another stack in S3. It is the same one, unless
+ * the workspace was selected for this stack alone: then `terraform init` has run for the other one, and it is in `default`.
+ */
+function workspaceInS3(stackName: string, env: Environment): string {
+  const data = dataFolder(env);
+  const quoted = (...path: string[]) => terraformLiteral(JSON.stringify(join(...path)));
+  const others = isAbsolute(data) ? data : join("../..", stackName, data);
+  const selected = (folder: string) => `try(trimspace(file(${quoted(folder, "environment")})), "${DEFAULT}")`;
+  const isAlone = [
+    `${selected(data)} == terraform.workspace`,
+    `fileexists(${quoted(others, "terraform.tfstate")})`,
+    `${selected(others)} == "${DEFAULT}"`,
+  ];
+  return `${isAlone.join(" && ")} ? "${DEFAULT}" : terraform.workspace`;
 }

@@ -1,5 +1,6 @@
 /** Mounts of paths of this computer, and the basic rules about them. */
 import * as fs from "node:fs";
+import { attempt } from "../../contracts/attempt";
 import type { MountTraits } from "../../contracts/task-spec";
 import type { Level, Topic } from "../reading/findings";
 import { ComposeMount } from "./compose-service-options";
@@ -75,11 +76,8 @@ export function isMeantAsFile(bind: Bind): boolean {
 
 /** A folder that cannot be read was probably written by a container. */
 export function hasFiles(folder: string): boolean {
-  try {
-    return fs.readdirSync(folder).some((name) => !/^\.(?:gitkeep|keep|gitignore|DS_Store)$/.test(name));
-  } catch {
-    return true;
-  }
+  const names = attempt(() => fs.readdirSync(folder));
+  return names?.some((name) => !/^\.(?:gitkeep|keep|gitignore|DS_Store)$/.test(name)) ?? true;
 }
 
 /** A verdict that refuses a mount. */

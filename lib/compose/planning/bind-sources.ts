@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { homedir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
+import { attempt } from "../../contracts/attempt";
 import { SECRETS_FOLDER } from "../../contracts/file-paths";
 import { secretRules, withoutPlans } from "../../mesos/workloads/images/secret-files";
 import {
@@ -54,12 +55,8 @@ export function withheldPaths(project: string, keyFiles: readonly string[]): (pa
 
 function isPlan(path: string): boolean {
   if (!/(?:plan[^/]*|\.out)$/i.test(path) || !statsOf(path)?.isFile()) return false;
-  try {
-    return withoutPlans("/", [{ path, kind: "file" }], []).length === 0;
-  } catch {
-    // The upload reports a file that it cannot read.
-    return false;
-  }
+  // The upload reports a file that it cannot read.
+  return attempt(() => withoutPlans("/", [{ path, kind: "file" }], []))?.length === 0;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
+import { attempt } from "../../contracts/attempt";
 import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { TaskImage } from "../../mesos/workloads/images/task-image";
 import { decodeText } from "../../contracts/text-file";
@@ -99,20 +100,12 @@ export function dockerfileText({ keys }: ComposeService): string {
 
 /** The text of the first of these files that exists. It is empty if that cannot be read, which another check reports. */
 export function readableText(files: readonly string[]): string {
-  try {
-    return decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""));
-  } catch {
-    return "";
-  }
+  return attempt(() => decodeText(readFileSync(files.find((file) => statsOf(file)?.isFile()) ?? ""))) ?? "";
 }
 
 /** The result of a service's Dockerfile. The check of the image reports a Dockerfile that cannot be read. */
 export function dockerfileOf(service: ComposeService): DockerfileImage | undefined {
-  try {
-    return readDockerfile(dockerfileText(service), buildOptions(service.keys.build));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => readDockerfile(dockerfileText(service), buildOptions(service.keys.build)));
 }
 
 function reportSecretArguments(service: ComposeService): void {

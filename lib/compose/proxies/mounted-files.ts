@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { join, posix } from "node:path";
+import { attempt } from "../../contracts/attempt";
 import type { ComposeService } from "../planning/service";
 import { Budget } from "../reading/budget";
 import { Fatal, Unreadable } from "../reading/findings";
@@ -113,7 +114,7 @@ export class MountedFiles {
       if (mount.text !== undefined) return { path, text: String(mount.text.value), tree: mount.text };
       const file = mount.source && join(mount.source, path.slice(mount.target.length));
       // Docker follows the link that it mounts. A link within a mount names a path in the container.
-      const link = file && mount.target !== path ? linkAt(file) : undefined;
+      const link = file && mount.target !== path ? attempt(() => fs.readlinkSync(file)) : undefined;
       const linked =
         link && links < MOST_LINKS && this.read(posix.resolve(posix.dirname(path), link), links + 1);
       if (linked) return { ...linked, path };
@@ -174,13 +175,5 @@ export class MountedFiles {
         "all routes",
       );
     }
-  }
-}
-
-function linkAt(file: string): string | undefined {
-  try {
-    return fs.readlinkSync(file);
-  } catch {
-    return undefined;
   }
 }

@@ -51,7 +51,6 @@ const variables = orList(
 
 const memberText = (entry: Tree, name: string): string => String(find(entry, name)?.value ?? "");
 
-/** A mapping that must have a key. */
 function needing(name: string, shape: Shape): Shape {
   return {
     ...shape,
@@ -62,7 +61,6 @@ function needing(name: string, shape: Shape): Shape {
   };
 }
 
-/** A mapping whose missing keys get these values. */
 function withDefaults(shape: Shape, defaults: object): Shape {
   return {
     ...shape,

@@ -1,4 +1,5 @@
 /** The short forms of ports, mounts and hosts. Source: https://docs.docker.com/reference/compose-file/services/ */
+import { attempt } from "../../contracts/attempt";
 import { Unreadable } from "./findings";
 import {
   anything,
@@ -14,7 +15,11 @@ import {
 } from "./shapes";
 import { derived, entriesOf, isList, isMapping, type Tree } from "./tree";
 import type { Reading } from "./variables";
-import { splitWords } from "./words";
+
+/** Blanks, a quoted part, an escaped character, or anything else. A substitution of a shell stays whole. */
+const PART = /(\s+)|'([^']*)'|"((?:[^"\\]|\\[^])*)"|\\([^])|(`[^`]{0,1000}`|\$\([^)]{0,1000}\)|[^])/g;
+
+const unescaped = (letter: string): string => ({ n: "\n", t: "\t" })[letter] ?? letter;
 
 const PORTS =
   /^(?:(?:\[?([\d.]*|[\da-f:.]*:[\da-f:.]*?)\]?:)??(\d+(?:-\d+)?|):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/i;
@@ -94,11 +99,7 @@ export const command: Shape = {
 
 /** The words that a command has before its variables are put in. These are no secrets. */
 function literalWords(template = ""): ReadonlySet<string> {
-  try {
-    return new Set(splitWords(template).words);
-  } catch {
-    return new Set();
-  }
+  return new Set(attempt(() => splitWords(template).words));
 }
 
 /** The test of a health check, in which a text is a command for the shell. */
@@ -153,3 +154,28 @@ export const labels = onlyIf(
 
 /** The key `label_file`, as a list of absolute paths. */
 export const labelFiles = onlyIf((tree) => isText(tree) || areTexts(tree), oneOrMore(listOf(path)));
+
+/**
+ * Splits a command into words as Docker Compose does: with quotes and backslashes, but without a shell.
+ *
+ * @returns the words, and the operator of a shell at which Compose stops reading, if there is one
+ * @throws Unreadable if a quote is not closed
+ */
+function splitWords(command: string): { words: string[]; operator?: string } {
+  const words: string[] = [];
+  let word: string | undefined;
+  const all = () => (word === undefined ? words : [...words, word]);
+  for (const [, blanks, single, double, escaped, other = ""] of command.matchAll(PART)) {
+    if (/^["'\\]$/.test(other)) throw new Unreadable("a quote is never closed, or a backslash is at the end");
+    if (/^[;&|<>]$/.test(other))
+      return { words: other === ">" && /^\d/.test(word ?? "") ? words : all(), operator: other };
+    if (blanks === undefined)
+      word =
+        (word ?? "") +
+        (single ??
+          double?.replace(/\\([^])/g, (_, one: string) => unescaped(one)) ??
+          (escaped === undefined ? other : unescaped(escaped)));
+    else if (word !== undefined) [words[words.length], word] = [word, undefined];
+  }
+  return { words: all() };
+}

@@ -39,9 +39,6 @@ export interface AgentRequests {
   "reuse-agent": { params: { address: string }; result: undefined };
 }
 
-/** As for the property `replicas`. */
-export const MOST_REPLICAS = 1000;
-
 /** By the names of their services. */
 export type ReplicaNumbers = Readonly<Record<string, number>>;
 

@@ -59,7 +59,6 @@ export interface InVolume {
   readonly isOfImage?: boolean;
 }
 
-/** The flags of the command. */
 export interface Flags {
   readonly archive?: boolean;
   readonly followLink?: boolean;
@@ -87,5 +86,4 @@ export interface Done {
   readonly kept?: string;
 }
 
-/** Prints a warning. */
 export type Warn = (text: string) => void;

@@ -1,7 +1,7 @@
 /** Copies the output of tasks from their sandboxes to the journal, and frees the disk of old output. */
+import { withoutChecks } from "../../runtime/model/executor-lines";
 import type { Machine } from "../machine";
 import type { Output, Sandboxes } from "../reports/ports";
-import { journalLines, labelOf } from "./journal-lines";
 import { Offsets, type OffsetsMachine } from "./offsets";
 import { OutputFinder } from "./output-finder";
 import type { Pauses } from "./pauses";
@@ -86,4 +86,21 @@ function nextLines({ sandboxes, clock }: LogsMachine, path: string, output: Outp
   const gap = `(${from - wanted} bytes are missing here: they were written faster than they could be kept)\n`;
   const text = Buffer.concat([Buffer.from(from > wanted ? gap : ""), bytes.subarray(0, length)]);
   return { lines: journalLines(labelOf(path), text), end: from + length };
+}
+
+/**
+ * The replica and the stream of an output, such as `carts-1 stdout`. A task's id ends with the time of its definition.
+ *
+ * @param path ends with `TASK/runs/CONTAINER/STREAM`
+ */
+function labelOf(path: string): string {
+  const [task = "", , , stream] = path.split("/").slice(-4);
+  return `${task.replace(/^(.+-\d+)-\d{14}$/, "$1").replace(/[^\w.-]/g, "_")} ${stream}`;
+}
+
+/** Makes lines like `carts-1 stdout | Started`, and leaves out health checks. All bytes stay as they are but zeros, at which the journal ends a line. */
+function journalLines(label: string, bytes: Buffer): Buffer {
+  if (bytes.length === 0) return bytes;
+  const lines = withoutChecks(bytes.toString("latin1").replace(/\0/g, " ").replace(/\n$/, "").split("\n"));
+  return Buffer.from(lines.length === 0 ? "" : `${label} | ${lines.join(`\n${label} | `)}\n`, "latin1");
 }

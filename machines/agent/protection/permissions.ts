@@ -38,7 +38,6 @@ export interface Addresses {
 
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
-/** Returns a function that finds the items with a key. */
 function indexBy<T>(items: readonly T[], keyOf: (item: T) => string): (key: string) => T[] {
   const groups = groupBy(items, keyOf);
   return (key) => groups.get(key) ?? [];

@@ -3,6 +3,7 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/uri/fetchers/docker.cpp
  */
+import { sha256 } from "../../../lib/contracts/hash";
 import {
   type Found,
   MACHINE,
@@ -13,7 +14,6 @@ import {
 } from "../../../lib/contracts/image-manifest";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../../lib/contracts/image-settings";
 import { WRONG_MACHINE } from "../../../lib/contracts/script-lines";
-import { sha256 } from "../../runtime/model/sha256";
 
 const [DOCKER, OCI] = ["application/vnd.docker.distribution.manifest", "application/vnd.oci.image"];
 const MANIFEST = `${DOCKER}.v2+json`;

@@ -1,4 +1,5 @@
 /** Reads the settings of an image as Docker does. */
+import { objectOf } from "../../../lib/contracts/attempt";
 import { type ImageSettings, volumePaths } from "../../../lib/contracts/image-settings";
 
 export interface Image {
@@ -43,10 +44,6 @@ export function imageOf(json: string | undefined): Image {
 /** From nanoseconds, with Docker's default. */
 function seconds(value: unknown): number {
   return typeof value === "number" && value > 0 ? Math.min(Math.ceil(value / 1e9), 86400) : 30;
-}
-
-function objectOf(value: unknown): Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
 }
 
 function textOf(value: unknown): string | undefined {

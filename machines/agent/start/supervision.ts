@@ -1,5 +1,5 @@
 /** Chooses the programs that stay beside a task, and tells them how it runs. They are in Perl, for its system calls and its small size. */
-import type { ContainerStart, Init } from "../../../lib/contracts/container-spec";
+import type { ContainerStart } from "../../../lib/contracts/container-spec";
 import { SIGNALS } from "../../../lib/contracts/signals";
 import type { Image } from "./image";
 import { type LaunchInfo, variablesOf } from "./launch-info";
@@ -40,10 +40,6 @@ export function signalNumber(signal: string): number | undefined {
   return number >= 1 && number <= LAST_REALTIME ? number : undefined;
 }
 
-function initOf({ spec: { init }, program }: Task): Init | undefined {
-  return init && INITS.test(program) ? "none" : init;
-}
-
 /** The file that `task-rights.pl` and the command `exec` read: entries `KEY=VALUE`, each ended by NUL. Some keys repeat. */
 export function settingsFile(task: Task): string {
   const { spec, image, info, user, words } = task;
@@ -55,7 +51,7 @@ export function settingsFile(task: Task): string {
     groups: user.groups.join(" "),
     capabilities: capabilityNumbers(info).join(" "),
     directory: info.working_directory,
-    init: initOf(task),
+    init: task.spec.init && INITS.test(task.program) ? "none" : task.spec.init,
     seccomp: spec.seccomp,
     check: image.check?.words,
     words: [...words].map(([reference, word]) => `${reference}=${word}`),

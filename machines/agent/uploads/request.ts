@@ -21,7 +21,6 @@ export interface Part {
   readonly offset: number;
 }
 
-/** A request to the agent. */
 export interface Request extends Omit<UploadManifest, "source">, Local {
   readonly verb: (typeof VERBS)[number];
   /** Identifies the deploy; empty outside of one. */

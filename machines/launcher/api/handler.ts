@@ -23,7 +23,6 @@ export interface Handler<Name extends RequestName> {
 // eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- so that a handler without a result needs no `return`
 type Outcome<Result> = [Result] extends [undefined] ? void : Result;
 
-/** The handlers of a table of requests. */
 export type Handlers<Table> = { readonly [Name in keyof Table & RequestName]: Handler<Name> };
 
 /** A failure that the client can tell from others. Any other error has the code `failed`. */

@@ -1,7 +1,7 @@
 /** The content that a deploy uploads for a service or a job. */
+import { sha256 } from "../../../lib/contracts/hash";
 import type { Installation, Owner, Secrets, Upload } from "../../../lib/contracts/requests/deploys";
 import { parseJson, type TaskInfo, type Variable } from "../../runtime/model/definition";
-import { sha256 } from "../../runtime/model/sha256";
 import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
 import { storeArchive } from "../model/task-files";

@@ -51,16 +51,13 @@ async function awaitDrained(host: Host, agent: string): Promise<boolean> {
   for (let state = await mesos.state(); !isGone(state, agent); state = await mesos.state()) {
     const seconds = clock.elapsed() - begin;
     if (seconds >= periods.DRAIN_SEC) return false;
-    if (state !== undefined && isEmpty(state, agent)) await askToDrain(host, agent);
+    const isUsed = state?.frameworks?.some(({ tasks = [] }) => tasks.some((task) => task.slave_id === agent));
+    if (state !== undefined && !isUsed) await askToDrain(host, agent);
     // Until then, a launcher may take the frameworks over, and learn how their tasks have ended.
     else if (seconds >= periods.ORPHAN_SEC) await endAbandoned(host, state, agent);
     await clock.sleep(PAUSE_SEC);
   }
   return true;
-}
-
-function isEmpty({ frameworks = [] }: MasterState, agent: string): boolean {
-  return !frameworks.some(({ tasks = [] }) => tasks.some((task) => task.slave_id === agent));
 }
 
 /** Mesos counts a task until its last update is acknowledged, which never happens for a framework that no launcher holds. */

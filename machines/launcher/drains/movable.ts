@@ -2,9 +2,7 @@ import { labelIn } from "../../runtime/model/definition";
 import { parseTaskId } from "../../runtime/model/ids";
 import type { AgentJson, Amounts, MasterState, TaskJson } from "../../runtime/model/mesos-json";
 import { groupBy } from "../../runtime/model/view";
-
-/** Mesos rounds amounts to three decimals. */
-const ROUNDING = 0.0001;
+import { ROUNDING } from "../model/room";
 
 export interface Movable {
   readonly replica: string;

@@ -1,6 +1,5 @@
 import { groupBy, type Task, type View } from "../../runtime/model/view";
 
-/** The runs that a view lists. */
 export class ListedRuns {
   private readonly byName: ReadonlyMap<string, Task[]>;
   private readonly connected: ReadonlySet<string>;

@@ -1,8 +1,8 @@
 /** Derives the definitions that this master stores and starts from the specs that deploys upload. */
+import { sha256 } from "../../../lib/contracts/hash";
 import { taskInfo } from "../../../lib/contracts/task-info";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { LABELS, type TaskInfo } from "../../runtime/model/definition";
-import { sha256 } from "../../runtime/model/sha256";
 
 /** The first health check would mostly fail if it came at once, and the next one is seconds away. */
 const FIRST_CHECK_SEC = 2;

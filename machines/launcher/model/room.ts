@@ -2,7 +2,7 @@ import type { Ranges, Scalar } from "../../runtime/model/definition";
 import type { Agent } from "../../runtime/model/view";
 
 /** Mesos rounds amounts to three decimals. */
-const ROUNDING = 0.0001;
+export const ROUNDING = 0.0001;
 
 /** Whether an agent offers all these resources, and no task has taken them. */
 export function hasRoom(agent: Agent, needs: readonly (Scalar | Ranges)[]): boolean {

@@ -5,9 +5,9 @@
 import { randomBytes } from "crypto";
 import { gunzipSync } from "zlib";
 import { attempt } from "../../../lib/contracts/attempt";
+import { sha256 } from "../../../lib/contracts/hash";
 import { shortHash } from "../../../lib/contracts/short-hash";
 import { FILE_PREFIX, type TaskInfo, type Variable } from "../../runtime/model/definition";
-import { sha256 } from "../../runtime/model/sha256";
 import type { Store } from "../../runtime/system/ports";
 
 const folderOf = ({ paths }: Store, name: string): string => `${paths.root}/files/${name}`;

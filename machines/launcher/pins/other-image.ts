@@ -1,7 +1,7 @@
 /** Definitions with another image than the declared one, after a pull or a rollback. */
+import { sha256 } from "../../../lib/contracts/hash";
 import { spreadResource } from "../../../lib/contracts/task-info";
 import { LABELS, type TaskInfo } from "../../runtime/model/definition";
-import { sha256 } from "../../runtime/model/sha256";
 import { Failure } from "../commands/command";
 import { hashOf } from "../model/derivation";
 

@@ -10,7 +10,7 @@ import {
 } from "../../runtime/feed/network-tables";
 import type { Rows } from "../../runtime/feed/table";
 import { hostOf, isLive } from "../../runtime/model/mesos-json";
-import { type Agent, isSettled, type View } from "../../runtime/model/view";
+import { isSettled, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/broadcast";
 import { amendedNames, amendmentFile } from "../model/amendment";
@@ -110,7 +110,7 @@ export class ProtectionPublisher implements Part {
 
   private publishedFor(view: View): Published {
     if (view === this.published?.view) return this.published;
-    const agents = addressesOf(view.agents);
+    const agents = view.agents.map(({ endpoint }) => hostOf(endpoint)).filter(isAddress);
     const members = membersOf(this.newcomers.addTo(view));
     const oneOffs = servicesWithOneOffs(view);
     const text = JSON.stringify([agents, members, oneOffs]);
@@ -130,10 +130,6 @@ export class ProtectionPublisher implements Part {
     this.published.view = view;
     return this.published;
   }
-}
-
-function addressesOf(agents: readonly Agent[]): string[] {
-  return agents.map(({ endpoint }) => hostOf(endpoint)).filter(isAddress);
 }
 
 /** The services that have a one-off task. It counts as a replica, so it has their links. */

@@ -1,4 +1,5 @@
-import { MOST_REPLICAS, type ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
+import { MOST_REPLICAS } from "../../../lib/contracts/definition-format";
+import type { ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { secondsOf } from "../../runtime/model/ids";
 import { isSettled } from "../../runtime/model/view";

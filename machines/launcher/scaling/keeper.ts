@@ -32,7 +32,6 @@ export class Scales implements Part {
     return this.poll.isCurrent;
   }
 
-  /** The services that have a scale. */
   public get services(): readonly Service[] {
     return (this.scaled ??= [...this.launcher.services.values()].filter(({ scale }) => scale));
   }

@@ -1,5 +1,5 @@
 import { createHmac } from "crypto";
-import { sha256 } from "../model/sha256";
+import { sha256 } from "../../../lib/contracts/hash";
 
 /** The credentials of a role, as the metadata service gives them. */
 export interface Credentials {

@@ -2,7 +2,6 @@ import { createHash } from "crypto";
 import type { TableChange } from "./messages";
 import type { Rows } from "./table";
 
-/** A table as the launcher has published it. */
 export interface PublishedTable {
   readonly rows: Rows<unknown>;
   /** Each row as JSON. */

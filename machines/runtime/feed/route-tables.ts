@@ -1,4 +1,6 @@
 /** The tables of the topic `routes`. */
+import type { Forwarding } from "../../../lib/contracts/summary-format";
+import type { RouteSpec } from "../../../lib/contracts/task-spec";
 import { groupBy } from "../model/view";
 import type { Rows, Table } from "./table";
 
@@ -29,24 +31,21 @@ export function rowsOfLines(text: string): Rows<string> {
   return new Map([...groups].map(([key, lines]) => [key, lines.join("\n")]));
 }
 
-export interface DeclaredRoute {
+export interface DeclaredRoute extends Pick<
+  RouteSpec,
+  "taskPath" | "port" | "redirectTo" | "cidrs" | "page"
+> {
   /** A name, `*.NAME`, or none for all others. */
   readonly host?: string;
   /** Empty for all paths. It has a final slash only with `pathMatch`. */
   readonly path: string;
   readonly pathMatch?: "prefix" | "exact";
-  readonly taskPath?: string;
   readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
   readonly requestHeaders?: Readonly<Record<string, string>>;
   readonly responseHeaders?: Readonly<Record<string, string>>;
   readonly compress?: boolean;
   /** The lines of an htpasswd file, which count instead of `login`. */
   readonly users?: readonly (readonly [name: string, hash: string])[];
-  readonly port?: number;
-  readonly redirectTo?: string;
-  readonly cidrs?: readonly string[];
-  /** Shown while no replica serves. */
-  readonly page?: string;
   /** SHA-256 of the credentials of basic authentication. */
   readonly login?: string;
   readonly certificate: "automatic" | "own" | "none";
@@ -57,12 +56,8 @@ export interface DeclaredRoute {
   readonly isPublic?: boolean;
 }
 
-export interface DeclaredPort {
-  readonly port: number;
-  readonly protocol: string;
-  readonly taskPort: number;
+export interface DeclaredPort extends Omit<Forwarding, "cidrs" | "hosts"> {
   readonly cidrs: readonly string[];
-  readonly keepClientAddress?: boolean;
 }
 
 /** The JSON in a line of `ROUTES`. */

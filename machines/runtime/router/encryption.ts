@@ -1,6 +1,6 @@
 /** Ids and encrypted texts that all machines with the router's secret can compute and read. */
 import { createCipheriv, createDecipheriv, createHmac, pbkdf2Sync } from "crypto";
-import { sha256 } from "../model/sha256";
+import { sha256 } from "../../../lib/contracts/hash";
 
 /** As `router_id`: the same on all machines, and it reveals nothing. */
 export function idOf(secret: string, text: string): string {

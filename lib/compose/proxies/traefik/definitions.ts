@@ -53,7 +53,11 @@ export class Definitions {
             `a router must have at most ${MOST_STEPS} middlewares; look for a chain that contains itself`,
           );
         const definition = this.middleware(name, list, service);
-        if (definition === undefined) found.missing ??= undefinedMiddleware(name, list);
+        if (definition === undefined)
+          found.missing ??= orLogin(
+            list,
+            `${quoted(name, list)} may be a login, and no label or mounted file defines it; define it with labels`,
+          );
         for (const [kind, options] of definition?.settings.sections() ?? []) {
           const origin = options.find(/./) ?? (options.first as Setting);
           if (kind === "chain") for (const inner of options.all) add(inner, definition as Source);
@@ -179,11 +183,4 @@ function quoted(name: string, list: Setting): string {
   return isWritten(name, list)
     ? `the middleware ${JSON.stringify(name.slice(0, 80))}`
     : "a middleware in this list";
-}
-
-function undefinedMiddleware(name: string, list: Setting): Refusal {
-  return orLogin(
-    list,
-    `${quoted(name, list)} may be a login, and no label or mounted file defines it; define it with labels`,
-  );
 }

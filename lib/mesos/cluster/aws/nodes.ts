@@ -73,7 +73,6 @@ export class Nodes {
   /** Those of groups that AWS scales, by the name of the group. */
   private readonly groupRoles = new Map<string, string>();
   private readonly taskLogs?: TaskLogs;
-  /** Properties that all agents share. */
   private readonly agentProps: Omit<AgentsProps, "instanceType" | "count" | "userData">;
 
   constructor(
@@ -250,7 +249,6 @@ export class Nodes {
   }
 }
 
-/** Settings that masters and agents share. */
 function nodeSettings(clusterName: string, { places, weave }: ClusterPlan): NodeSettings {
   return {
     CLUSTER_NAME: clusterName,

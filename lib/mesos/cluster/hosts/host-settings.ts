@@ -13,7 +13,6 @@ import type { HostPlan } from "./host-plan";
 interface ClusterFacts extends Pick<HostPlan, "masters" | "agents" | "weave" | "taskRange"> {
   readonly clusterName: string;
   readonly agentResources?: MachineSize;
-  /** All files of the host. */
   readonly files: readonly MachineFile[];
 }
 

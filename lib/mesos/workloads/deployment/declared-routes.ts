@@ -129,8 +129,8 @@ export class DeclaredRoutes {
     if (options === undefined) return [];
     return [...this.routes].flatMap(([title, { route, path }]) => {
       if ((route.password ?? route.htpasswd) === undefined || route.certificate?._kind === "none") return [];
-      if (balancer?.proxies === undefined ? hasCertificate(route, options) : balancer.isPlain !== true)
-        return [];
+      const hasCertificate = route.certificate?._kind === "own" || isOrdered(route, options);
+      if (balancer?.proxies === undefined ? hasCertificate : balancer.isPlain !== true) return [];
       const fix = balancer?.isPlain
         ? "the LoadBalancer a 'certificateArn'"
         : "it a public host name or a certificate of your own";
@@ -183,10 +183,6 @@ function certificateOf({ certificate }: TaskRoute): string {
 function isOrdered(route: TaskRoute, { acmeServer }: RouterOptions): boolean {
   const isAutomatic = (route.certificate?._kind ?? "automatic") === "automatic" && route.host !== undefined;
   return isAutomatic && (acmeServer !== undefined || hasPublicName(route));
-}
-
-function hasCertificate(route: TaskRoute, options: RouterOptions): boolean {
-  return route.certificate?._kind === "own" || isOrdered(route, options);
 }
 
 /** The reason why HTTP-01 cannot prove the name of a route that needs it. */

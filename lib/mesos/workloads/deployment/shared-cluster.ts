@@ -1,4 +1,4 @@
-import { Token } from "cdktf";
+import { known } from "../../../private/value-checks";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { AgentPool } from "../placement/agent-pool";
@@ -56,8 +56,4 @@ export function sharedOutput(cluster: SharedCluster): SharedOutput {
     agent_roles: Object.fromEntries(groups.map((group) => [group ?? ALL_AGENTS, agentRoleArns(group)])),
     connect_timeout_sec: known(cluster.ssh.connectTimeoutSec),
   };
-}
-
-function known<T>(value: T): T | undefined {
-  return Token.isUnresolved(value) ? undefined : value;
 }

@@ -1,4 +1,5 @@
 /** Splits a Dockerfile into instructions and words, as https://docs.docker.com/reference/dockerfile/#format describes. */
+import { parsed } from "../../../contracts/attempt";
 
 /** An instruction, on one line and without the content of its here-documents. */
 export interface Instruction {
@@ -79,12 +80,8 @@ export function rawWords({ rest, escape }: Instruction): string[] {
 
 /** The words of an instruction that may also be written as a JSON list. */
 export function listedWords(instruction: Instruction): string[] {
-  try {
-    const list: unknown = JSON.parse(instruction.rest);
-    if (Array.isArray(list)) return list.map(String);
-  } catch {
-    // It has the other form.
-  }
+  const list = parsed(instruction.rest);
+  if (Array.isArray(list)) return list.map(String);
   return rawWords(instruction);
 }
 

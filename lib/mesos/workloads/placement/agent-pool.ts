@@ -1,21 +1,9 @@
+import type { AgentSummary } from "../../../contracts/summary-format";
 import type { MachineSize } from "../../../machine/instance-type";
 import { plural } from "../../../contracts/plural";
 
 /** Agents with the same resources. */
-export interface AgentKind {
-  /**
-   * Name of their group.
-   *
-   * @default - the agents that every cluster has
-   */
-  readonly group?: string;
-  readonly count?: number;
-  /**
-   * Greatest number of agents, if AWS changes it. `count` is the least.
-   *
-   * @default - `count`
-   */
-  readonly maxCount?: number;
+export interface AgentKind extends AgentSummary {
   /** CPUs and memory each agent offers to tasks. */
   readonly resources?: MachineSize;
 }

@@ -12,7 +12,6 @@ export function offeredPorts(kept: readonly number[]): string[] {
   return kept.reduce(without, AGENT_PORTS).map((range) => range.join("-"));
 }
 
-/** Removes a port from ranges. */
 function without(ranges: readonly PortRange[], port: number): readonly PortRange[] {
   return ranges.flatMap(([first, last]): readonly PortRange[] => {
     if (port < first || port > last) return [[first, last]];

@@ -1,18 +1,18 @@
 import { IamRole as AwsRole } from "@cdktf/provider-aws/lib/iam-role";
 import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { IamRolePolicyAttachment as AwsAttachment } from "@cdktf/provider-aws/lib/iam-role-policy-attachment";
-import { Fn, type TerraformResource, TerraformStack, Token } from "cdktf";
+import { Fn, type ITerraformDependable, type TerraformResource, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ROLE_POLICY_NAME } from "../../../contracts/role-format";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
 import { terraformLiteral } from "../../../private/terraform-literal";
+import { Launcher } from "../deployment/launcher";
 import { Preparations, waitFor } from "../deployment/preparations";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import type { ITaskRole } from "../task-properties/i-task-role";
 import { validateRoleArn, validateRoleProps, validateStatement } from "./iam-checks";
-import { allowMasters, masterRoleOf } from "./master-rights";
 import { policyDocument, trustDocument } from "./policy-document";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
@@ -129,4 +129,34 @@ class ImportedRole extends Construct implements ITaskRole {
     const rights = allowMasters(task, cluster, this.roleArn);
     for (const user of users) waitFor(user, rights);
   }
+}
+
+/**
+ * ARN of the IAM role of a cluster's masters.
+ *
+ * @throws ValidationError if they have none
+ */
+function masterRoleOf(scope: Construct, cluster: IMesosCluster): string {
+  const { masterRoleArn } = Launcher.of(cluster);
+  if (masterRoleArn !== undefined) return masterRoleArn;
+  throw new ValidationError(
+    scope,
+    `'cluster' must have masters with an IAM role to give tasks a role, got ${JSON.stringify(cluster.clusterName)}; ` +
+      "on hosts of your own, put an access key into 'secrets' instead, and give MesosCluster.fromAttributes its 'masterRoleArn'",
+  );
+}
+
+/**
+ * Lets the masters assume a role. They need this unless the role is in their account and its trust policy names them. AWS limits the
+ * size of all their policies together, so such a role gets none.
+ *
+ * @see https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRole.html
+ */
+function allowMasters(scope: Construct, cluster: IMesosCluster, roleArn: string): ITerraformDependable {
+  const policy = new AwsRolePolicy(scope, "RoleRights", {
+    role: Fn.basename(masterRoleOf(scope, cluster)),
+    policy: policyDocument(scope, [{ actions: ["sts:AssumeRole"], resources: [roleArn] }]),
+  });
+  followProvider(policy, cluster);
+  return policy;
 }

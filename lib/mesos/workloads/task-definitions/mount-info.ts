@@ -71,10 +71,6 @@ function mountSteps(scope: Construct, task: CompleteTask, files: readonly MountS
   return [...own, ...hidden].sort((a, b) => depth(a) - depth(b));
 }
 
-function contains(outer: MountStep, inner: MountStep): boolean {
-  return inner.path.startsWith(`${outer.path}/`);
-}
-
 function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
   const refuse = (rule: string) =>
     new ValidationError(scope, `'files', 'tmpfs' and 'volumes' must ${rule}`, "files");
@@ -82,7 +78,7 @@ function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
     const path = JSON.stringify(step.path);
     if (steps.some((other) => other !== step && other.path === step.path))
       throw refuse(`have different paths, got ${path} twice; remove one`);
-    const file = steps.find((other) => other.kind === "file" && contains(other, step));
+    const file = steps.find((other) => other.kind === "file" && step.path.startsWith(`${other.path}/`));
     if (file !== undefined)
       throw refuse(`have no path within a file, got ${path} within ${JSON.stringify(file.path)}; move one`);
   }

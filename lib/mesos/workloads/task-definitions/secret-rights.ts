@@ -23,7 +23,9 @@ export class SecretRights extends Construct {
       "ssm:GetParameter": of("ssm").map(({ id: name }) => arn("ssm", `parameter/${withoutSlash(name)}`)),
       "secretsmanager:GetSecretValue": of("secretsmanager").map(({ id: name }) =>
         // AWS ends the ARN of every secret with six random characters.
-        isArn(name) ? name : arn("secretsmanager", `secret:${name}-??????`),
+        Token.isUnresolved(name) || name.startsWith("arn:")
+          ? name
+          : arn("secretsmanager", `secret:${name}-??????`),
       ),
       "kms:Decrypt": secrets.flatMap(({ keyArn }) => keyArn ?? []),
     };
@@ -35,10 +37,6 @@ export class SecretRights extends Construct {
       policy: allowing(...statements),
     });
   }
-}
-
-function isArn(id: string): boolean {
-  return Token.isUnresolved(id) || id.startsWith("arn:");
 }
 
 function withoutSlash(name: string): string {

@@ -13,6 +13,7 @@ import {
   publishedTaskPorts,
 } from "./published-port";
 import { shown, validateWholeNumber } from "../../../private/value-checks";
+import type { RoutedTask } from "./route-checks";
 
 /** The most published ports of a task. */
 export const MOST_PORTS = 100;
@@ -67,12 +68,9 @@ export function purposeOf(port: number, protocol: string): string | undefined {
 }
 
 /** The properties of a task that its published ports depend on or change. */
-interface PublishingTask {
+interface PublishingTask extends Omit<RoutedTask, "routes"> {
   readonly publishedPorts: PublishedPort[];
   readonly application?: string;
-  readonly ports: number[];
-  readonly hostPorts: number[];
-  readonly healthCheck?: HealthCheck;
 }
 
 /**

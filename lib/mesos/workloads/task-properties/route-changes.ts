@@ -1,6 +1,7 @@
 /** Checks the headers and redirects of a route. HAProxy would refuse a wrong one, and with it all later changes of any route. */
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
+import { attempt } from "../../../contracts/attempt";
 import { ValidationError } from "../../../errors";
 import { validateKind, validateKnownText } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
@@ -32,12 +33,8 @@ export function groupsOf(pattern: string): number | undefined {
   if (!PATTERN.test(pattern)) return undefined;
   // The flag u refuses the same ranges as PCRE, but also needless escapes.
   const strict = pattern.replace(/\\([\W_])/g, (_, one: string) => `\\x${one.charCodeAt(0).toString(16)}`);
-  try {
-    const groups = (new RegExp(`|${strict}`, "u").exec("") as string[]).length - 1;
-    return groups <= 9 ? groups : undefined;
-  } catch {
-    return undefined;
-  }
+  const groups = attempt(() => (new RegExp(`|${strict}`, "u").exec("") as string[]).length - 1);
+  return groups !== undefined && groups <= 9 ? groups : undefined;
 }
 
 /** The rule that headers break, if any. It quotes nothing, because they may be secret. */

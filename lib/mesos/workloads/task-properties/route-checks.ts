@@ -180,7 +180,7 @@ function validateCertificate(scope: Construct, { certificate, host }: TaskRoute)
 }
 
 /** The properties of a task that its routes depend on or change. */
-interface RoutedTask {
+export interface RoutedTask {
   readonly routes: TaskRoute[];
   readonly ports: number[];
   readonly hostPorts: number[];

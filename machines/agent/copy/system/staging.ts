@@ -1,8 +1,8 @@
 import * as fs from "fs";
 import { hostname } from "os";
+import { sha256 } from "../../../../lib/contracts/hash";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { unless } from "../../../runtime/model/errors";
-import { sha256 } from "../../../runtime/model/sha256";
 import { closing } from "../../../runtime/system/descriptors";
 import type { Access } from "../../uploads/modes";
 import { setOwner } from "../../uploads/system/volume-tree";
@@ -86,7 +86,6 @@ export class Staging {
       unless(["ENOENT", "ENOTDIR"], () => tree.withFolder(path, (folder) => finish(folder, entry)));
   }
 
-  /** Removes the stages. */
   public readonly discard = (): void => {
     process.off("exit", this.discard);
     if (this.file !== undefined) fs.closeSync(this.file.descriptor);

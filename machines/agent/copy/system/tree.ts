@@ -3,8 +3,6 @@ import { parentOf } from "../../../../lib/contracts/upload-format";
 import { unlessMissing } from "../../../runtime/model/errors";
 import { closing, O_PATH } from "../../../runtime/system/descriptors";
 import { type Found, joined, nameOf, namesIn } from "../paths";
-import type { Stats } from "fs";
-
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
 
 /** Files by their plain paths. No link is ever followed. */
@@ -139,5 +137,5 @@ export interface Site {
   /** Why a path cannot be copied, if so. It completes "it is …". */
   barred?(path: string): string | undefined;
   /** The owner of a new entry in a folder; by default this process's user. */
-  ownerIn?(folder: Stats): Pick<Stats, "uid" | "gid">;
+  ownerIn?(folder: fs.Stats): Pick<fs.Stats, "uid" | "gid">;
 }

@@ -6,6 +6,7 @@ import { dirname, join } from "path";
 import { pipeline, Readable } from "stream";
 import { promisify } from "util";
 import { createGzip } from "zlib";
+import { sha256 } from "../../../../lib/contracts/hash";
 import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
 import {
   lineage,
@@ -13,7 +14,6 @@ import {
   type UploadEntry,
   type UploadManifest,
 } from "../../../../lib/contracts/upload-format";
-import { sha256 } from "../../../runtime/model/sha256";
 import { shownPath } from "../report";
 import type { Part, Request } from "../request";
 

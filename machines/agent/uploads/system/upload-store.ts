@@ -1,10 +1,10 @@
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import { dirname } from "path";
+import { sha256 } from "../../../../lib/contracts/hash";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { UploadEntry, UploadManifest } from "../../../../lib/contracts/upload-format";
 import { parseJson } from "../../../runtime/model/definition";
-import { sha256 } from "../../../runtime/model/sha256";
 import { closing } from "../../../runtime/system/descriptors";
 import type { Merge, Step, Uploaded } from "../three-way";
 import type { VolumeTree } from "./volume-tree";

@@ -7,8 +7,8 @@
  * Only those who know a tag can read an image, so no file there may have a name that can be guessed.
  */
 import { randomBytes } from "crypto";
+import { sha256 } from "../../../../lib/contracts/hash";
 import { parseJson } from "../../../runtime/model/definition";
-import { sha256 } from "../../../runtime/model/sha256";
 import type { Host } from "../../../runtime/system/ports";
 import { isDigest } from "../../pins/pins";
 import type { LargeFiles } from "../../system/large-files";

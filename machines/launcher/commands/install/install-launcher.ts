@@ -57,7 +57,6 @@ async function install(context: Context, installation: Installation): Promise<vo
   await runInstalled(context, "amend-services", `${upload}/etc/amendments`, ...owner);
 }
 
-/** Installs all that the process needs. */
 function installProgram(host: Host, { upload, launchers }: Installation): void {
   const { files, paths } = host;
   files.makeFolder(`${paths.root}/etc`, 0o755);

@@ -17,7 +17,7 @@ import { installLock, removeUnits } from "./units";
 export const uninstallLauncher: Handler<"uninstall-launcher"> = {
   async run(context, { owner, declared }) {
     await stopOwn(context, owner, declared);
-    const others = declaredNames(context);
+    const others = [...new Set([...readServices(context).keys(), ...jobNames(context)])].sort();
     if (others.length === 0) return remove(context);
     context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);
   },
@@ -25,10 +25,6 @@ export const uninstallLauncher: Handler<"uninstall-launcher"> = {
 
 /** Also those that are half removed. */
 const jobNames = ({ files, paths }: Host): string[] => namesWith(files.list(paths.jobs), ".json");
-
-function declaredNames(host: Host): string[] {
-  return [...new Set([...readServices(host).keys(), ...jobNames(host)])].sort();
-}
 
 /** @param declared the tasks in the stack's program, which it may never have deployed */
 async function stopOwn(context: Context, owner: Owner, declared: readonly string[]): Promise<void> {

@@ -1,8 +1,8 @@
+import { sha256 } from "../../../../lib/contracts/hash";
 import type { JobOptions, Upload } from "../../../../lib/contracts/requests/deploys";
 import type { JobSettings } from "../../../../lib/contracts/task-spec";
 import { volumeResources } from "../../../runtime/model/definition";
 import { secondsOf } from "../../../runtime/model/ids";
-import { sha256 } from "../../../runtime/model/sha256";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { askOthers } from "../../completions/shared-file";
@@ -107,7 +107,6 @@ async function install(
   await serveMetrics(context).finally(() => context.launcher.reload(job));
 }
 
-/** Whether another stack has had the job so far. */
 function changesStack(host: Host, job: string, { owner }: JobOptions): boolean {
   return owner !== undefined && readClaims(host, job).some((claim) => !isOwn(owner, claim));
 }
@@ -137,7 +136,6 @@ function timeOfDeploy({ clock }: Host, generation: string, options: JobOptions):
   return Math.min(now, secondsOf(Number(generation)) + (Math.abs(lag) < SAME_CLOCK_SEC ? 0 : lag));
 }
 
-/** Fails if a schedule cannot work on this host. */
 async function checkScheduleOf(
   host: Host,
   job: string,

@@ -60,7 +60,6 @@ export async function dropJob(context: Context, job: string): Promise<void> {
   await context.launcher.reload(job);
 }
 
-/** Removes the files that only jobs have. */
 export async function removeJobFiles(context: Context, job: string): Promise<void> {
   removeOwnJobFiles(context, job);
   await removeMetricsWithoutJobs(context);

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { join, resolve } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
+import { objectOf } from "../../../../contracts/attempt";
 import { GIVEN_IMAGES } from "../../../../contracts/context-keys";
 import { ValidationError } from "../../../../errors";
 import { DOCKER_IMAGE } from "../../../../private/docker-image";
@@ -10,7 +11,6 @@ import { isUnitTest } from "../../../../private/unit-test";
 import {
   configurationOf,
   type ImageConfiguration,
-  objectOf,
   parseObject,
   readConfiguration,
   textOf,

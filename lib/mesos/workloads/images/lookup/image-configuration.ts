@@ -1,3 +1,4 @@
+import { objectOf, parsed } from "../../../../contracts/attempt";
 import { volumePaths } from "../../../../contracts/image-settings";
 
 /** The parts of an image's configuration that the plan needs. They include no variables, which may be secret. */
@@ -45,11 +46,6 @@ export function readConfiguration(config: unknown): ImageConfiguration {
   };
 }
 
-/** The members of a JSON value; none if it is no object. */
-export function objectOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
-}
-
 /** A JSON value that is a text, or else an empty text. */
 export function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
@@ -57,9 +53,5 @@ export function textOf(value: unknown): string {
 
 /** The members of a JSON text; none if it is not valid. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return objectOf(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return objectOf(parsed(text));
 }

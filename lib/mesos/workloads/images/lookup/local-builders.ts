@@ -1,15 +1,10 @@
 /** Reads the logins and the images that Docker, podman and buildah have on this computer. */
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
-import {
-  type ImageConfiguration,
-  objectOf,
-  parseObject,
-  readConfiguration,
-  textOf,
-} from "./image-configuration";
+import { objectOf } from "../../../../contracts/attempt";
+import { readJson } from "../../../../contracts/text-file";
+import { type ImageConfiguration, parseObject, readConfiguration, textOf } from "./image-configuration";
 import { DOCKER_HUB, registryOf } from "../../../../contracts/image-name";
 
 /** Time limit for a credential helper, which may ask the user. */
@@ -27,21 +22,13 @@ export function storedLogin(registry: string, env: NodeJS.ProcessEnv): string | 
   ];
   const entryOf = (table: unknown) =>
     Object.entries(objectOf(table)).find(([key]) => registryOf(key) === registry)?.[1];
-  for (const { auths, credHelpers, credsStore } of files.map(readObject)) {
+  for (const { auths, credHelpers, credsStore } of files.map((file) => objectOf(readJson(file)))) {
     const login =
       askHelper(textOf(entryOf(credHelpers) ?? credsStore), registry, env) ??
       textOf(objectOf(entryOf(auths)).auth);
     if (/^[\w+/=-]+$/.test(login)) return login;
   }
   return undefined;
-}
-
-function readObject(file: string): Readonly<Record<string, unknown>> {
-  try {
-    return parseObject(readFileSync(file, "utf8"));
-  } catch {
-    return {};
-  }
 }
 
 function askHelper(helper: string, registry: string, env: NodeJS.ProcessEnv): string | undefined {

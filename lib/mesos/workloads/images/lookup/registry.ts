@@ -1,9 +1,9 @@
 /** Asks a registry for the configuration of an image. It downloads no layers. */
+import { objectOf } from "../../../../contracts/attempt";
 import { type Variant, variantOf } from "../../../../contracts/image-manifest";
 import { type Answer, type Dialogue, RegistryClient } from "../../../../contracts/registry-client";
 import {
   type ImageConfiguration,
-  objectOf,
   parseObject,
   readConfiguration,
   textOf,

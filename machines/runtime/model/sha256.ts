@@ -1,6 +1,0 @@
-import { createHash } from "crypto";
-
-/** In hexadecimal digits. */
-export function sha256(content: string | Buffer): string {
-  return createHash("sha256").update(content).digest("hex");
-}
