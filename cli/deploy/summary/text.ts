@@ -53,10 +53,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
     ...titled("Cost", cost === null ? [] : costLines(cost)),
   ];
   const remarks = [
-    ...titled(
-      "Conflict",
-      summary.conflicts.map((line) => line.replace(/^conflict: /, "")),
-    ),
+    ...titled("Conflict", summary.conflicts),
     ...titled("Pending", pendingLines(stack, summary.pending)),
     ...titled("Note", summary.notes),
     ...titled("WARNING", warnings),

@@ -8,8 +8,8 @@ import type { Backup } from "./restic";
 /** One line with the id, the age, the size and the origin of a backup. */
 export function describeBackup(backup: Backup, now = Date.now()): string {
   const name = `${backup.hostname}${backup.paths.join().replace(/\.tar$/, "")}`;
-  // At the end of a sentence, this would read as if the restored volume were empty.
-  const origin = originOf(backup).replace(", started empty", "");
+  // At the end of a sentence, "started empty" would read as if the restored volume were empty.
+  const origin = originOf(backup, undefined, "");
   return printable(
     `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}, from ${origin}`,
   );
@@ -35,12 +35,12 @@ export function backupTable(
   return textTable(["backup", "made", "age", "size", "cluster", "by", "origin"], rows);
 }
 
-function originOf(backup: Backup, current?: Identity): string {
+function originOf(backup: Backup, current?: Identity, ifEmpty = ", started empty"): string {
   const { id, origin } = identityIn(backup);
   const nameOf = (one: string): string => (one === current?.id ? "this volume" : `volume ${one.slice(0, 6)}`);
   if (id === UNTAGGED) return "not recorded";
   if (origin === id) return nameOf(id);
-  if (origin === EMPTY) return `${nameOf(id)}, started empty`;
+  if (origin === EMPTY) return `${nameOf(id)}${ifEmpty}`;
   return `${nameOf(id)}, continues ${origin === UNTAGGED ? "a volume without an id" : nameOf(origin)}`;
 }
 

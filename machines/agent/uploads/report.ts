@@ -40,12 +40,13 @@ export function changesText(steps: readonly Step[]): string {
 export function conflictLines(
   upload: Pick<UploadManifest, "name" | "root" | "folder">,
   conflicts: Merge["conflicts"],
+  prefix = "",
 ): string[] {
   const lines = Object.entries(REASONS).flatMap(([reason, text]) => {
     const paths = [...conflicts.keys()].filter((path) => conflicts.get(path) === reason).sort();
     const named = paths
       .slice(0, MOST_NAMED)
-      .map((path) => `conflict: ${shownPath(upload, path)} ${text}; it stays as it is on the cluster`);
+      .map((path) => `${prefix}${shownPath(upload, path)} ${text}; it stays as it is on the cluster`);
     return paths.length > MOST_NAMED
       ? [...named, `and ${paths.length - MOST_NAMED} more such conflicts`]
       : named;

@@ -9,7 +9,7 @@ describe("the plan of an upload", () => {
     ["create", "new", /^s:\n +Files +upload +.\/app +3 files$/],
     ["create", "unanswered", /at most 3 files\n +Note +the agent with .\/app did not answer/],
     ["create", { changes: "1 new file", conflicts: [] }, /upload +.\/app +1 new file$/],
-    ["no-op", { changes: "", conflicts: ["conflict: a"] }, /^s: no changes\n +Conflict +a$/],
+    ["no-op", { changes: "", conflicts: ["a"] }, /^s: no changes\n +Conflict +a$/],
     ["no-op", { changes: "1 new file", conflicts: [] }, /WARNING +.\/app is out of date on the cluster/],
   ])("describes the action %s with the agent's answer %j", (action, answer, expected) => {
     const plan = {

@@ -26,7 +26,7 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
         if (isOutgoing)
           report({
             text: `${name} keeps running until the new services are healthy`,
-            result: "removed in the last step",
+            result: "marked for removal",
           });
         if (keptFor === undefined) return;
         const { stack, isDeployed } = keptFor;

@@ -126,7 +126,7 @@ class Receiver {
         ...merged.conflicts,
         ...[...missed].map((path) => [path, "changed"] as const),
       ]);
-      for (const line of conflictLines(request, conflicts)) this.say(line);
+      for (const line of conflictLines(request, conflicts, "conflict: ")) this.say(line);
     });
   }
 

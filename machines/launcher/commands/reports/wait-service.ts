@@ -298,7 +298,10 @@ class Wait {
     this.hasToldEnd = true;
     const seconds = Math.max(Math.ceil(deadline - context.clock.elapsed()), 0);
     const lines = await lastEnd(context, view, want);
-    if (lines.length > 0) lines.push(`${want.replica} is tried again for up to ${seconds} s`);
+    if (lines.length > 0)
+      lines.push(
+        `${want.replica} is tried again for at most ${seconds} s, and less if an update can be undone`,
+      );
     for (const line of lines) context.log(line);
   }
 
