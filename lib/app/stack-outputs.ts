@@ -61,7 +61,7 @@ function sshLineThrough(bastion: JumpHost | undefined, cluster: Machines, sshPor
     privateKeyFile,
   }: Partial<JumpHost> = {}) => {
     const file = privateKeyFile === undefined ? "var.private_key_file" : JSON.stringify(privateKeyFile);
-    return `ssh -i ${QUOTED_KEY.replaceAll("var.private_key_file", () => file)} -p ${port} ${user}@${host}`;
+    return `ssh -i ${QUOTED_KEY.replace(/var\.private_key_file/g, () => file)} -p ${port} ${user}@${host}`;
   };
   const line = lineTo(cluster.masters[0]);
   if (bastion === undefined) return line;
