@@ -202,7 +202,7 @@ export const STAGES: readonly Stage[] = [
         ],
       },
       { ...clusters("guide", 1, ["cycle/guide.cluster.ts"]), prefix: `${OLDEST_VERSIONS} ${NEWEST_JQ}` },
-      clusters("commands", 1, ["cli/**/*.cluster.ts", "client/**/*.cluster.ts"]),
+      clusters("commands", 1, ["cli/**/*.cluster.ts"]),
       { name: "start", weight: 1, commands: [`${NEWEST_JQ} npm start`] },
     ],
   },

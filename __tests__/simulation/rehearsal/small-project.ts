@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { eventOutput } from "../../../lib/contracts/step-events";
 
 const MODULES = join(__dirname, "../../../node_modules");
 
@@ -56,7 +57,7 @@ new Resource(stack, "Service", {
         "set -e",
         "chmod +x /opt/cdktf-mesos/launcher/bin/status",
         "echo said by the machine",
-        "echo wait-service: web is TASK_RUNNING",
+        ${JSON.stringify(`echo '${eventOutput({ running: "web" }, true).trim()}'`)},
       ],
     },
   ],

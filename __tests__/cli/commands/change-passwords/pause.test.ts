@@ -1,6 +1,7 @@
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../../client/cluster/launcher/session";
-import { onHost } from "../../../../client/cluster/ssh/run";
+import { NotDeployed } from "../../../../client/cluster/not-deployed";
+import { missingProgram, onHost } from "../../../../client/cluster/ssh/run";
 import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/pause";
 import { answerRequests } from "../../../support/fake-launcher";
 import { asRoot } from "../../../../client/cluster/as-root";
@@ -29,6 +30,7 @@ function ask(
       .map((service) => ({ service, unit, state: "", mesos: [] }));
   });
   jest.mocked(onHost).mockResolvedValue({ host: "", status: 127, stdout: "", stderr: "" });
+  jest.mocked(missingProgram).mockReturnValue(new NotDeployed());
   jest.mocked(asRoot).mockResolvedValue(noted);
   return askWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
 }
