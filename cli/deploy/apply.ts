@@ -6,7 +6,7 @@ import { withConstructPaths } from "../../client/stacks/template";
 import { applyLine } from "../../client/terraform/apply-line";
 import { untilStopped } from "../../client/terraform/safe-stop";
 import { startProgress } from "./progress";
-import { sendRawLine } from "./progress/raw-lines";
+import { sendRawLine } from "../../client/terraform/raw-lines";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 import { askAgents, askMasters, summarize, summaryLines } from "./summary";

@@ -7,7 +7,7 @@ import { temporaryFolder } from "../aws/account/leftovers";
 import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { awaitLocalScripts } from "../aws/account/stale-processes";
-import { RAW_LINES_VARIABLE } from "../../cli/deploy/progress/raw-lines";
+import { RAW_LINES_VARIABLE } from "../../client/terraform/raw-lines";
 import { stackFolder, stackNames } from "../../client/stacks/stack-files";
 import { synthesize } from "../../client/stacks/synthesize";
 import { privateProgramsFolder } from "../../client/system/programs";

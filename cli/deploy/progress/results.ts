@@ -15,7 +15,7 @@ import { jsonIn, runTerraform } from "../../../client/terraform/run-terraform";
 import type { Session } from "../session";
 import { checkUrls } from "../url-check";
 import { allowedNetwork, ownAddress } from "../url-check/network";
-import { RAW_LINES_VARIABLE } from "./raw-lines";
+import { RAW_LINES_VARIABLE } from "../../../client/terraform/raw-lines";
 import {
   declaredSite,
   type NamedTemplate,
