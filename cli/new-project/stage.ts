@@ -28,11 +28,16 @@ interface Manifest {
  * @param stage the folder; it is deleted first. Compilers find the packages that are not bundled in a `node_modules` above it
  */
 export function stageLibrary(repository: string, stage: string): void {
+  stageSources(repository, stage);
+  execFileSync(process.execPath, [join(repository, "machines/bundle.js"), join(stage, "lib/mesos/launcher")]);
+}
+
+/** The same without the programs of machines, which is enough for jsii. */
+export function stageSources(repository: string, stage: string): void {
   rmSync(stage, { recursive: true, force: true });
   mkdirSync(stage, { recursive: true });
   for (const name of DOCUMENTS) cpSync(join(repository, name), join(stage, name));
   cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true, filter: isPublished });
-  execFileSync(process.execPath, [join(repository, "machines/bundle.js"), join(stage, "lib/mesos/launcher")]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
   writeFileSync(join(stage, "package.json"), libraryManifest(manifest));
   // npm packs a bundled package only from the library's own node_modules, and not through a link.

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readJson } from "../../cli/new-project/json-file";
-import { DOCUMENTS, stageLibrary } from "../../cli/new-project/stage";
+import { DOCUMENTS, stageSources } from "../../cli/new-project/stage";
 import { cacheFolder } from "../../client/system/programs";
 import { command } from "./command";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "./extract-commit";
@@ -18,7 +18,7 @@ function compareApi(release: string): void {
   const source = mkdtempSync(join(DIST, "released-"));
   try {
     checkOutRelease(source, release, DOCUMENTS);
-    stageLibrary(source, released);
+    stageSources(source, released);
     addAssembly(release, released);
     command(
       REPOSITORY,

@@ -28,12 +28,10 @@ it.each(["unix_listener: cannot bind to path", "Connection closed by UNKNOWN por
   "the first login to a machine is repeated without the bastion's shared connection after: %s",
   async (log) => {
     writeRecord("192.0.2.1:22", [{ type: "ssh-ed25519", base64: "AAAA", fingerprint: "" }]);
-    jest
-      .mocked(sharingOptions)
-      .mockImplementation((_, sharing) => ({
-        options: sharing === "own" ? UNSHARED : OPENING,
-        isOpen: true,
-      }));
+    jest.mocked(sharingOptions).mockImplementation((_, sharing) => ({
+      options: sharing === "own" ? UNSHARED : OPENING,
+      isOpen: true,
+    }));
     jest
       .mocked(runSession)
       .mockReset()

@@ -35,11 +35,7 @@ export function validateCapabilities(scope: Construct, property: string, names: 
 }
 
 /** @throws ValidationError if a name is unknown, a value is no limit, or a soft limit is above its hard one */
-export function validateLimits(
-  scope: Construct,
-  property: string,
-  limits: Record<string, TaskUlimit>,
-): void {
+export function validateLimits(scope: Construct, property: string, limits: Record<string, TaskUlimit>): void {
   refuseUnknown(scope, property, limits, ULIMIT_NAMES);
   for (const [name, limit] of Object.entries(limits)) {
     const path = `${property}.${name}`;
