@@ -9,7 +9,7 @@ import { within } from "../../simulation/lab/within";
 import { type CommandRun, outputOf } from "../../simulation/project/command-run";
 
 /** From the folder of the lab. */
-const INSTALL = "../../../development/docker/bin/install-engine";
+const INSTALL = "../../development/docker/bin/install-engine";
 
 /** It exists only in the engine's namespaces, which have a /run of their own. */
 export const SOCKET = "/run/private-docker/docker.sock";
