@@ -11,7 +11,7 @@ describe("the simulation", () => {
   });
 
   it("refuses a fault whose code is no longer in the launcher", async () => {
-    const mutation = { file: "services/restart-and-update-rules.ts", from: "no such code", to: "" };
+    const mutation = { file: "launcher/services/restart-and-update-rules.ts", from: "no such code", to: "" };
     await expect(playSeeds([1], { mutation })).rejects.toThrow("must contain this once");
   });
 });
