@@ -71,7 +71,7 @@ export function describePlans(
       );
       expect(update.output).toContain("change edited adds */other, removes */edited\n");
       expect(await deploy(['taskName: "edited"', 'taskName: "renamed"'])).toEqual(
-        says("start renamed renamed from edited, 2 replicas; the old one stops first", 0, 2),
+        says("start renamed renamed from edited, 2 replicas; the old one serves meanwhile", 0, 2),
       );
       expect(await deploy(["if (true) { const place", "if (false) { const place"])).toEqual(
         says("Services remove renamed", 0, 0),

@@ -158,7 +158,10 @@ function start(service: Task, tasks: Tasks): Effect {
   const former = formerOf(service, tasks)?.name;
   const [before, after] = recordedSpecs(service.resource);
   const redaction = { sensitive: tasks.sensitive, knowsOld: true };
-  const changes = before && after && compare(versionOf(before), versionOf(after), redaction);
+  // The name is the salt of this hash.
+  const [old, now] = [before, after].map((spec) => spec && { ...versionOf(spec), textsHash: undefined });
+  const changes = old && now && compare(old, now, redaction);
+  const isInTheWay = !before || !!before.volumes?.length || !!before.hostPorts?.length;
   return {
     action: "start",
     reasons: [
@@ -166,7 +169,9 @@ function start(service: Task, tasks: Tasks): Effect {
       ...(changes?.reasons ?? []),
       replicas,
     ],
-    outcome: "the old one stops first, so it is down meanwhile",
+    outcome: isInTheWay
+      ? "the old one stops first, so it is down meanwhile"
+      : "the old one serves meanwhile if it can",
     hasDowntime: true,
   };
 }

@@ -91,7 +91,7 @@ test("a new service names the folder that keeps its image's VOLUME", () => {
   ]);
 });
 
-test("a rename is an outage, and a database without a volume loses its data", () => {
+test("a rename may be an outage, and a database without a volume loses its data", () => {
   const plan = planOf(web({ image: "redis:7" }), web({ image: "redis:7", taskName: "cache" }));
   expect(summaryOf(plan).services).toMatchObject([
     { name: "cache", action: "start", hasDowntime: true },
@@ -99,7 +99,7 @@ test("a rename is an outage, and a database without a volume loses its data", ()
   ]);
   expect(textOf(plan).split("\n").slice(1)).toEqual([
     "  Services  remove    web    renamed to cache",
-    "            start     cache  renamed from web, 1 replica; the old one stops first, so it is down meanwhile",
+    "            start     cache  renamed from web, 1 replica; the old one serves meanwhile if it can",
     "  Data      may lose  web    has no volume, so its data is lost when its task stops",
     "  Other     1 updated, 3 replaced",
     ...["Links", "Master1", "Master2"].map(
