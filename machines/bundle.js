@@ -18,7 +18,12 @@ const PROGRAMS = {
   registry: "machines/agent/registry/main.ts",
 };
 const SOURCES = ["machines", SCRIPTS, "lib/contracts", "tsconfig.json"];
-const STEP_SOURCES = ["client", "lib/contracts", "cli/migration/old-removals.ts"];
+const STEP_SOURCES = [
+  ...["cluster", "ssh-keys", "system", "terminal"].map((folder) => `client/${folder}`),
+  "client/terraform/interrupted-terraform.ts",
+  "lib/contracts",
+  "cli/migration/old-removals.ts",
+];
 /** The scripts that the steps run or send, each made of these files. */
 const STEP_SCRIPTS = {
   "close-logins": ["client/cluster/bin/close-logins"],
