@@ -48,21 +48,20 @@ export function addClusterOutputs(
 /** The machines of a cluster, and their user. */
 type Machines = Pick<HostCluster, "masters" | "agents" | "sshUser">;
 
-/** Path of the key, quoted as one word for a shell. `~/` becomes `$HOME/`, because shells do not expand `~` in quotes. */
-const QUOTED_KEY =
-  '${startswith(var.private_key_file, "~/") ? "\\"$HOME\\"" : ""}\'${replace(trimprefix(var.private_key_file, "~"), "\'", "\'\\\\\'\'")}\'';
+/**
+ * Path of a key, quoted as one word for a shell. `~/` becomes `$HOME/`, because shells do not expand `~` in quotes.
+ *
+ * @param path by default that of the stack's variable
+ */
+function quotedKey(path?: string): string {
+  const file = path === undefined ? "var.private_key_file" : JSON.stringify(path);
+  return `\${startswith(${file}, "~/") ? "\\"$HOME\\"" : ""}'\${replace(trimprefix(${file}, "~"), "'", "'\\\\''")}'`;
+}
 
 /** Command that opens a shell on the first master, through the bastion if there is one. */
 function sshLineThrough(bastion: JumpHost | undefined, cluster: Machines, sshPort: number): string {
-  const lineTo = ({
-    host,
-    port = sshPort,
-    user = cluster.sshUser,
-    privateKeyFile,
-  }: Partial<JumpHost> = {}) => {
-    const file = privateKeyFile === undefined ? "var.private_key_file" : JSON.stringify(privateKeyFile);
-    return `ssh -i ${QUOTED_KEY.replace(/var\.private_key_file/g, () => file)} -p ${port} ${user}@${host}`;
-  };
+  const lineTo = ({ host, port = sshPort, user = cluster.sshUser, privateKeyFile }: Partial<JumpHost> = {}) =>
+    `ssh -i ${quotedKey(privateKeyFile)} -p ${port} ${user}@${host}`;
   const line = lineTo(cluster.masters[0]);
   if (bastion === undefined) return line;
   // ProxyJump would not use the key for the bastion.
@@ -73,7 +72,7 @@ function sshLineThrough(bastion: JumpHost | undefined, cluster: Machines, sshPor
 /** `export` lines for `eval`, with the variable names that the guide uses. */
 export function shellExports(cluster: Machines, { sshPort }: { readonly sshPort: number }): string {
   const assignments = [
-    `KEY=${QUOTED_KEY}`,
+    `KEY=${quotedKey()}`,
     `SSH_PORT=${sshPort}`,
     `MASTER=${cluster.masters[0]?.host}`,
     ...cluster.agents.map(({ host }, index) => `SLAVE${index}=${host}`),
