@@ -102,7 +102,7 @@ export function archivePath({ container, path }: { container: Container; path: s
 }
 
 /**
- * What is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,
+ * The part that is renewed besides the tasks: the `machines` of a cluster that the program creates, the `launcher` on a Mesos that we did not set up,
  * or `nothing` if another stack has migrated the cluster.
  */
 export type Renewal = "machines" | "launcher" | "nothing";

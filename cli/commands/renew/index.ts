@@ -94,7 +94,7 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   const waiting = await waitingMachines(deployed);
   for (const one of waiting) print(`${one.name}: needs a reboot for updates${outageOf(deployed, one)}`);
   for (const line of stack.groups.flatMap(refreshAdvice)) print(line);
-  // The upgrade of earlier releases reads these words.
+  // Keep these words: the `upgrade` that a project has installed may look for them.
   if (!options.quiet && todo.length + found.length + waiting.length + stack.groups.length === 0)
     print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
