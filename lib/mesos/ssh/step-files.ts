@@ -2,6 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TerraformAsset, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
+import { childOf } from "../../private/shared-children";
 import { STATE_COPY_FILE, type StateCopySettings } from "../../contracts/state-copy-format";
 import { bundledLibrary } from "../../machine/programs";
 import { scriptDirectory } from "../../machine/script-directory";
@@ -14,7 +15,7 @@ const stacksWithCopy = new WeakSet<TerraformStack>();
 /** Path of the steps' bundle in the folder of the stack, which has one copy of it. */
 export function stepProgram(scope: Construct): string {
   const stack = TerraformStack.of(scope);
-  const files = (stack.node.tryFindChild(ID) as TerraformAsset | undefined) ?? addFiles(stack);
+  const files = childOf(stack, ID, () => addFiles(stack));
   return `${files.path}/steps/main.js`;
 }
 

@@ -1,4 +1,5 @@
 import { Construct } from "constructs";
+import { childOf } from "../../../private/shared-children";
 import type { INetwork } from "../../../network/i-network";
 import { validateWholeNumber } from "../../../private/value-checks";
 import { type MachineProps } from "../../../machine/machine";
@@ -48,7 +49,7 @@ const SHARED_IDS = ["Volumes", "Routers", "Outbound", "KeyLayout", "KeyText"];
  */
 export function groupScope(cluster: Construct, groupName: string): Construct {
   if (!SHARED_IDS.includes(groupName)) return cluster;
-  return (cluster.node.tryFindChild("Default") as Construct | undefined) ?? new Construct(cluster, "Default");
+  return childOf(cluster, "Default", (id) => new Construct(cluster, id));
 }
 
 /** The names that a new group cannot have: those of other groups, and of children of the cluster that do not share their id. */

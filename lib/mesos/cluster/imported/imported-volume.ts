@@ -1,4 +1,5 @@
 import { Construct } from "constructs";
+import { childOf } from "../../../private/shared-children";
 import { ValidationError } from "../../../errors";
 import { isOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
@@ -28,7 +29,7 @@ export class Volume {
     const [, name = "", host = ""] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
     const rule = 'be that of a volume, like "notes-data@agent-1", and known at synth';
     if (!isOwnerName(name)) throw invalid(cluster, "volumeId", rule, volumeId);
-    const scope = cluster.node.tryFindChild("Volumes") ?? new Construct(cluster, "Volumes");
+    const scope = childOf(cluster, "Volumes", (id) => new Construct(cluster, id));
     const known = scope.node.tryFindChild(name) as IVolume | undefined;
     if (known === undefined) return new PlacedVolume(scope, name, cluster.clusterName, { cluster, host });
     if (known.volumeId === volumeId) return known;

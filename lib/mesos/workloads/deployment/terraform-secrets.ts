@@ -1,6 +1,7 @@
 /** The secrets of a task that only Terraform knows. A provisioner can get them only in its environment, whose size is limited. */
 import { Fn, TerraformLocal, type TerraformResource, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { childOf } from "../../../private/shared-children";
 import { FILE_PREFIX } from "../../../contracts/definition-format";
 import type { SentSecrets } from "../../../contracts/deploy-steps";
 import { addCheck } from "../../../private/kept-value";
@@ -88,8 +89,8 @@ function inBase64(scope: Construct, secrets: Secrets) {
 
 /** Terraform computes a local value once in a run, so all parts are of the same value, and its errors do not show it. */
 function sensitiveLocal(scope: Construct, id: string, value: unknown): string {
-  const local = scope.node.tryFindChild(id) ?? new TerraformLocal(scope, id, Fn.sensitive(value));
-  return `local.${(local as TerraformLocal).friendlyUniqueId}`;
+  const local = childOf(scope, id, () => new TerraformLocal(scope, id, Fn.sensitive(value)));
+  return `local.${local.friendlyUniqueId}`;
 }
 
 /** Adds the hashes by which a spec changes with the values of the task's secrets in Terraform. Those of its routes restart no task. */

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { Annotations, Aspects, Lazy } from "cdktf";
+import { childOf } from "../../../private/shared-children";
 import type { Launcher } from "../deployment/launcher";
 import { sha256 } from "../../../contracts/hash";
 import { localInputOf } from "../../../private/local-state";
@@ -29,7 +30,7 @@ const ID = "ComposeData";
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
   public static of(launcher: Launcher): DataRecord {
-    return (launcher.node.tryFindChild(ID) as DataRecord | undefined) ?? new DataRecord(launcher);
+    return childOf(launcher, ID, () => new DataRecord(launcher));
   }
 
   private constructor(
