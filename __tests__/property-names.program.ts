@@ -6,7 +6,7 @@ const LIB = join(__dirname, "../lib");
 const TABLE = join(LIB, "private/property-names.ts");
 
 const HEAD = `/**
- * The properties of each public struct. \`name:Type\` has a struct as its value, and \`name:Type*\` a list or a map of them.
+ * The properties of each public struct. \`name:Type\` has a type other than a string. \`[]\` marks a list, and \`{}\` a map.
  *
  * \`npm run test:update\` writes this file.
  */
@@ -42,9 +42,9 @@ it("the table of property names has those of the public types; if not, run npm r
   const propertiesOf = (struct: string): string[] => {
     const { heritageClauses = [], members } = structs.get(struct) as ts.InterfaceDeclaration;
     const own = members.filter(ts.isPropertySignature).map(({ name, type }) => {
-      const text = type?.getText() ?? "";
-      const inner = text.match(/\w+/g)?.find((word) => structs.has(word));
-      return `${name.getText()}${inner === undefined ? "" : `:${inner}${inner === text ? "" : "*"}`}`;
+      const text = (type?.getText() ?? "").replace(/^Record<string, (\w+(?:\[\])?)>$/, "$1{}");
+      const short = /^[\w[\]{}]+$/.test(text) ? text.replace(/^string(?=\W\W$|$)/, "") : "any";
+      return `${name.getText()}${short && `:${short}`}`;
     });
     const bases = heritageClauses.flatMap(({ types }) => types.map((type) => type.getText()));
     return [...new Set([...own, ...bases.flatMap(propertiesOf)])];

@@ -17,6 +17,7 @@ export class ValidationError extends Error {
     super(`${scope.node.path}: ${forCaller(message)}`);
     this.name = "ValidationError";
     this.text = forCaller(message);
+    hide(this, "text", "property");
   }
 }
 
@@ -28,13 +29,29 @@ export class PropertyError extends ValidationError {
   constructor(scope: IConstruct, property: string, rule: string) {
     super(scope, `'${property}' ${rule}`, property);
     this.rule = forCaller(rule);
+    hide(this, "rule");
   }
 }
 
+/** Node would print these fields after the stack of an uncaught error, and so repeat its message. */
+function hide(error: Error, ...fields: string[]): void {
+  for (const field of fields) Object.defineProperty(error, field, { enumerable: false });
+}
+
 /** The jsii runtime of a language sets this variable, to `Python/3.11.7` for example. */
-function forCaller(text: string): string {
+function forCaller(message: string): string {
+  const text = withoutPlaceholders(message);
   // eslint-disable-next-line no-restricted-properties -- it changes only the wording of messages
   return process.env.JSII_AGENT?.startsWith("Python/") ? withPythonNames(text) : text;
+}
+
+/** The placeholder of a token would mean nothing to the user. A rule that refuses a token needs a plain value. */
+function withoutPlaceholders(message: string): string {
+  return message
+    .replace(/"(?:[^"\\]|\\.)*"/g, (quoted) =>
+      /TfToken(?:\[|%5B)|-8\.10956\d*e\+298/.test(quoted) ? "a token" : quoted,
+    )
+    .replace(/got \[?a token\]?$/, "got a token; give a value that is known at synth");
 }
 
 /**

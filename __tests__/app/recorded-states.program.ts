@@ -6,7 +6,6 @@ import { App } from "cdktf";
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
 import { SETTING_NAMES, variableName } from "../../lib/app/settings/schema";
 import { recordedCluster, recordedIds } from "../fixtures/releases";
-import { warningsOf } from "../support/stacks";
 import { configurationOf } from "../support/template";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
@@ -52,7 +51,6 @@ describeTerraform("the checks of the settings", () => {
           code: 0,
           output: expect.stringContaining("terraform_data.Settings"),
         });
-        expect(warningsOf(stack).filter((text) => text.includes("refused"))).toEqual([]);
       }
     },
   );

@@ -92,8 +92,15 @@ describe("variables", () => {
   });
 
   it("of sock-shop are the same, but it does not ask for networks, as it opens none", () => {
-    expect(defaults(sockShopJson)).toEqual({ ...VARIABLES, admin_cidrs: [], mesos_migration: "" });
-    expect(Object.keys(sockShopJson.variable)).toEqual([...Object.keys(VARIABLES), "mesos_migration"].sort());
+    expect(defaults(sockShopJson)).toEqual({
+      ...VARIABLES,
+      admin_cidrs: [],
+      mesos_migration: "",
+      mesos_replacing: "",
+    });
+    expect(Object.keys(sockShopJson.variable)).toEqual(
+      [...Object.keys(VARIABLES), "mesos_migration", "mesos_replacing"].sort(),
+    );
   });
 
   it("are never null, and each has a description", () => {
@@ -181,7 +188,7 @@ describe("the demo shop", () => {
         "shop_urls",
         "ssh",
       ],
-      [expect.stringMatching(/^mesos_cluster_sock-shop_/), "services"],
+      [expect.stringMatching(/^mesos_cluster_sock-shop_/), "mesos_urls", "services"],
     ]);
   });
 });
@@ -267,6 +274,7 @@ describe("the stack mesos", () => {
       agent_addresses: { description: "Addresses of the agents", value: agents },
       "mesos_volumes_sock-shop": {
         description: "Volumes of the cluster, for the command cdktf-mesos",
+        sensitive: true,
         value: Object.fromEntries(
           ["carts-db", "orders-db", "user-db", "session-db"].map((name) => [
             name,
@@ -508,8 +516,9 @@ describe("the stack sock-shop", () => {
     });
   });
 
-  it("has exactly one output", () => {
+  it("outputs the URL of the shop, and the names of its services", () => {
     expect(ownOutputsOf(sockShopJson)).toEqual({
+      mesos_urls: expect.not.objectContaining({ sensitive: true }),
       services: {
         description: "Names of the services",
         value: ROUTED_SHOP,

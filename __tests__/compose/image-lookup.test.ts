@@ -111,6 +111,14 @@ describe("the lookup of images", () => {
     expect(() => read(undefined, {}, "no")).toThrow('must be "on" or "off", got "no"');
   });
 
+  it.each([
+    [{ unread: "the registry has no such image or tag" }, true],
+    [{ unread: "the registry does not answer" }, false],
+    [{ unread: "any words", isMissing: true }, true],
+  ])("knows from the entry %j whether the image is missing", (app, isMissing) => {
+    expect(read(JSON.stringify({ images: { app } }))).toMatchObject({ isMissing });
+  });
+
   it("reads a record that a user has edited", () => {
     expect(read('{"images": {\n"app": {"volumes": ["/data/"]},\n}}').volumes).toEqual(["/data"]);
     expect(read('{"images": {"app": {"unread": "no"}}}').unread).toBe(

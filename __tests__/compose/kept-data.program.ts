@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../lib";
-import { dataRecords, lostData, refuseLostData } from "../../cli/deploy/kept-data";
+import { lostData, refuseLostData } from "../../cli/deploy/kept-data";
 import type { Declaration } from "../../cli/deploy/summary/declarations";
 import { readStack } from "../../client/stacks/stack-files";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
@@ -63,12 +63,11 @@ describeTerraform("a live Compose application", () => {
     expect(firstDeploy.code).toBe(1);
   });
 
-  it("is refused by Terraform without its .env or its data, before anything changes", async () => {
+  it("is refused by Terraform without its .env, before anything changes", async () => {
     const { code, output } = await declare(NAMED, {}).apply();
 
     expect(output).toContain("missing now:\n  PASSWORD\nRestore .env");
     expect(output).not.toContain("are not set");
-    expect(output).toContain(ADVICE);
     expect(output).not.toMatch(/(?:Destroying|Creating|Modifying)\.\.\./);
     expect(code).toBe(1);
   });
@@ -77,13 +76,13 @@ describeTerraform("a live Compose application", () => {
     expect(await project.stack("one").plan("-destroy")).toMatchObject({ code: 0 });
   });
 
-  describe("in a plan that Terraform accepts, as with a remote state", () => {
+  describe("in a plan that would lose data", () => {
     let planned: PlannedStack;
 
     beforeAll(async () => {
       const stack = declare(NAMED, ENV);
       const template = readStack(stack.directory);
-      const plan = await stack.planJson(...dataRecords(template).map((address) => `-replace=${address}`));
+      const plan = await stack.planJson();
       planned = { name: "one", folder: stack.directory, template, plan, lines: [] };
     });
 
@@ -95,7 +94,7 @@ describeTerraform("a live Compose application", () => {
     it("is compared with the masters' specs if the state has no record", async () => {
       const earlier = structuredClone(planned);
       for (const { address, change } of earlier.plan?.resource_changes ?? [])
-        if (dataRecords(planned.template).includes(address)) Object.assign(change, { before: null });
+        if (address.includes("ComposeData")) Object.assign(change, { before: null });
       const lostWith = (spec: object, isJob?: boolean) =>
         lostData(earlier, () =>
           Promise.resolve(new Map([["home", new Map([["blog-db", { spec, isJob } as Declaration]])]])),
@@ -124,16 +123,5 @@ describeTerraform("a live Compose application", () => {
 
     expect(output).toContain("are not set:\n  PASSWORD\n");
     expect(output).not.toContain("missing now");
-  });
-
-  it("remembers the folders of a removed service", async () => {
-    const without = () => declare(NAMED, ENV, { services: { db: { skip: true } } });
-    expect(await without().apply()).toMatchObject({ code: 0 });
-    expect((await without().plan()).output).toContain("No changes");
-
-    const { code, output } = await declare(NAMED, ENV).plan();
-
-    expect(output).toContain(ADVICE);
-    expect(code).toBe(1);
   });
 });

@@ -1,10 +1,12 @@
-import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
+import { DefaultTokenResolver, StringConcat, TerraformHclModule, Testing, Tokenization } from "cdktf";
 import { type ComposeApplicationProps, ComposeMount, UpdateStrategy } from "../../lib";
 import { variablesIn, readApplication } from "../../lib/compose/application-files";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
 import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { TerraformData } from "../../lib/private/terraform-data";
+import { allResourcesOf, type Template } from "../../client/stacks/template";
 import type { ReplicaStatus } from "../../client/cluster/replicas";
 import { volumeView } from "../../cli/commands/cp/places";
 import type { Declaration } from "../../cli/deploy/summary/declarations";
@@ -91,6 +93,12 @@ describe("an edit after which a service would start empty", () => {
     expect(text).toContain("To keep the data, undo that change");
     expect(text).not.toContain("dataFolders");
     expect(refusal(before, edited, { ...props, ...advised(text, "abandonedData") })).toBe("");
+  });
+
+  it("names the earlier application", () => {
+    expect(refusal(recorded(db(KNOWN)), db(KNOWN), { applicationName: "shop" })).toContain(
+      'applicationName: "blog"',
+    );
   });
 
   it("advises move-data for data in a container, once its path is known", () => {
@@ -184,7 +192,11 @@ it("records no edit that has not reached the masters, or that an agent refuses",
       scope: record,
       resolver: new DefaultTokenResolver(new StringConcat()),
     }),
-  ).toEqual([expect.stringContaining("Launcher_Master1"), expect.stringContaining("AgentCheck")]);
+  ).toEqual([
+    expect.stringContaining("Launcher_Master1"),
+    expect.stringContaining("AgentCheck"),
+    expect.stringContaining("DataMemory"),
+  ]);
 });
 
 describe("dataFolders", () => {
@@ -286,4 +298,17 @@ describe("the recorded variables", () => {
     expect(Object.keys(found).join()).not.toContain("hunter");
     expect(found["variable 1 in the value of TWO"]).toBe("missing");
   });
+});
+
+it("the gate of a plain apply holds your resources and modules, but names none that has moved away", () => {
+  const { stack } = declared(db(PLAIN, "old:/data"));
+  new TerraformHclModule(stack, "Queue", { source: "example/queue/aws" });
+  new TerraformData(stack, "New", {}).addMoveTarget("new");
+  new TerraformData(stack, "Old", {}).moveTo("new");
+
+  const resources = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template);
+  const held = resources.find(({ id }) => id.includes("DataGate"))?.args.depends_on;
+
+  expect(held).toEqual(expect.arrayContaining(["module.Queue", "terraform_data.New"]));
+  expect(held).not.toContain("terraform_data.Old");
 });

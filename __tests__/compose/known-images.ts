@@ -12,7 +12,7 @@ const IMAGES = new Map<string, ImageConfiguration>([
   ["ghost:5", configurationOf(["/var/lib/ghost/content"], [2368])],
   ["with-volume:1", configurationOf(["/srv/data", "/sys/fs/cgroup"], [8080])],
   ["with-trigger:1", { ...configurationOf([], []), addsVolumes: true }],
-  ["missing:1", unread("the registry has no such image or tag")],
+  ["missing:1", { ...unread("the registry has no such image or tag"), isMissing: true }],
   ["only-here:1", { ...configurationOf([], []), isLocal: true }],
 ]);
 

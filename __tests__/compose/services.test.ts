@@ -223,12 +223,12 @@ describe("the properties of an application", () => {
     expect(() => declare(web("volumes: [/a]"), {}, props)).toThrow(`test/Blog: ${message}`);
   });
 
-  it("must have a volume for data on a cluster of another stack", () => {
+  it("must have a volume for data on a cluster whose agents are unknown", () => {
     const stack = testStack();
     const files = [writeProject({ "compose.yaml": web("volumes: [./data:/data]") })];
 
     expect(() => new ComposeApplication(stack, "MyBlog", { cluster: importedCluster(stack), files })).toThrow(
-      `'volume' must be given for a cluster of another stack, got nothing; add the volume "my-blog-data" there`,
+      /'volume' must be given for a cluster from fromAttributes.*add the volume "my-blog-data"/,
     );
   });
 });

@@ -172,8 +172,9 @@ describe("the cycle of a deployment", () => {
     const { code, output } = await deploy();
 
     expect(code).toBe(0);
-    // the launcher's files list the service, as its definition is amended, its links close, and the record of data drops it
-    expect(plans(output).at(-1)).toBe("2 to add, 1 to change, 4 to destroy");
+    // the launcher's files list the service, as its definition is amended, its links close, and the record of data drops it,
+    // which replaces its three guards
+    expect(plans(output).at(-1)).toBe("5 to add, 1 to change, 7 to destroy");
     expect(gone).toBeDefined();
     expect(await runningTasks(project.account)).toEqual(others);
   });

@@ -46,12 +46,12 @@ const MOMENTS: readonly (readonly ["first deploy" | "update" | "destroy", string
   ["first deploy", "machines are created", /aws_instance\..*Creation complete/, "deploy"],
   ["update", "the first resource is replaced", /null_resource\.SockShop_Payment.*Destroying/, "deploy"],
   ["update", "the new version starts", /null_resource\.SockShop_Payment.*local-exec.*Executing/, "deploy"],
-  ["destroy", "the service stops", /Teardown_Services.*local-exec.*Executing/, "deploy"],
+  ["destroy", "the service stops", /Teardown_Services.*Executing.*"remove-task"/, "deploy"],
   ["destroy", "the agent is drained", /Teardown_Agents.*local-exec.*Executing/, "deploy"],
   ["destroy", "machines are terminated", /aws_instance\..*Destroying/, "destroy"],
   ["first deploy", "machines join", /Join_Master1.*Provisioning with 'file'/, "deploy"],
   ["destroy", "the network is deleted", /aws_security_group\..*Destroying/, "destroy"],
-  ["first deploy", "the launcher is uploaded", /Launcher_Master1.*Executing.* on-node/, "destroy"],
+  ["first deploy", "the launcher is uploaded", /Launcher_Master1.*Executing.*"on-node"/, "destroy"],
 ];
 
 let directory: string;

@@ -136,7 +136,7 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
     expect(await deploy("first", "cdktf-mesos deploy")).toMatchObject({ code: 0 });
 
     await edit("keep: 14", "keep: 15");
-    const wrong = await deploy("canary", "cdktf deploy --skip-provider-lock");
+    const wrong = await deploy("canary", "cdktf deploy");
     expect(wrong).toEqual({ code: 1, output: expect.stringContaining("has another 'password'") });
     expect(wrong.output).not.toContain("canary");
 

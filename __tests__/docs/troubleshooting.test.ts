@@ -4,17 +4,19 @@ import { join } from "node:path";
 const ROOT = join(__dirname, "../..");
 const PAGE = readFileSync(join(ROOT, "docs/troubleshooting.md"), "utf8");
 
-/** Messages of other programs: AWS, Terraform, cdktf, ssh, curl, Linux, systemd, Docker registries and Mesos. */
+/** Messages of other programs: AWS, Terraform, cdktf, npm, ts-node, ssh, curl, Linux, systemd, Docker registries and Mesos. */
 const OF_OTHERS = [
   "502 Bad Gateway",
   "AccessDenied",
   "AddressLimitExceeded",
   "Cannot find module '../build/Release/pty.node'",
+  "Cannot read properties of undefined (reading 'fileExists')",
   "Command exited with status …",
   "Connection refused",
   "Connection timed out during banner exchange",
   "Connection timed out",
   "Could not retrieve providers for locking",
+  "ERESOLVE",
   "Host key verification failed",
   "InvalidKeyPair.NotFound",
   "Invoking Terraform CLI failed with exit code 1",
@@ -26,6 +28,7 @@ const OF_OTHERS = [
   "Provider configuration not present",
   "Resource temporarily unavailable",
   "UnauthorizedOperation",
+  "Unknown argument: mesos…",
   "VcpuLimitExceeded",
   "Warning: The unit file … changed on disk",
   "curl: (28)",

@@ -61,6 +61,22 @@ describe("CostReport", () => {
     ]);
   });
 
+  it("follows the overrides of its stack, which add, change and remove resources", () => {
+    const stack = testStack();
+    const region = new TerraformVariable(stack, "region", { default: "eu-west-1" }).stringValue;
+    web()(stack);
+    new Lb(stack, "Lb", {});
+    stack.addOverride("resource.aws_nat_gateway.Out", { subnet_id: "subnet-1" });
+    stack.addOverride("resource.aws_instance.Web.instance_type", "t3.small");
+    stack.addOverride("resource.aws_lb.Lb", null);
+    stack.addOverride("variable.region.default", "us-east-1");
+
+    const [text] = messages(new CostReport(stack, "Costs", { region }));
+
+    expect(text).toMatch(/ in us-east-1, [^]* 1 t3\.small [^]* 1 NAT gateway /);
+    expect(text).not.toContain("load balancer");
+  });
+
   it("writes the costs in all regions beside the configuration", () => {
     const report = reportOn(web());
     messages(report);

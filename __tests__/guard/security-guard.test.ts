@@ -69,6 +69,25 @@ describe("SecurityGuard", () => {
     ]);
   });
 
+  it.each([
+    ["a block", (block: object) => ({ Old: block })],
+    ["a list", (block: object) => ({ Old: [block] })],
+    [
+      "a block beside a comment and a removed one",
+      (block: object) => ({ "//": "by hand", Gone: null, Old: block }),
+    ],
+  ])("checks a resource that an override declares as %s", (_, written) => {
+    const overridden = () =>
+      stackWith((stack) => stack.addOverride("resource.aws_ebs_volume", written({ size: 1 })));
+    const guard = new SecurityGuard();
+    guard.accept("test", SecurityCheck.VOLUME_ENCRYPTION, "it is empty");
+
+    expect(refusals(overridden())).toEqual([
+      `test: aws_ebs_volume.Old: 'encrypted' must be true, got nothing${HOW(SecurityCheck.VOLUME_ENCRYPTION)}`,
+    ]);
+    expect(refusals(overridden(), guard)).toEqual([]);
+  });
+
   it("does not resolve the whole stack for an override of a provider's version", () => {
     const stack = instance({});
     stack.addOverride("terraform.required_providers.aws.version", "~> 6.37");

@@ -23,7 +23,10 @@ interface Members {
  * with, and their settings. Without what is computed from the rest.
  */
 export function saidBy(stack: TerraformStack): unknown {
-  return said(configurationOf(stack));
+  // The record of paths knows a role by a hash of its rights.
+  return said(
+    JSON.parse(JSON.stringify(configurationOf(stack)).replaceAll(/of_role_[0-9a-f]{16}/g, "of_role")),
+  );
 }
 
 /** What is said with another text in place of one. */

@@ -6,6 +6,7 @@ import {
   type ScalingGroupProps,
   type AptPackage,
   ArtifactSource,
+  ConstructPaths,
   CostReport,
   FlowLogs,
   type FolderImageOptions,
@@ -188,6 +189,10 @@ const balancer = (stack: TerraformStack, props: Partial<LoadBalancerProps>) =>
   });
 const outbound = (stack: TerraformStack, rule: Partial<OutboundRule>) =>
   cluster(stack, { outbound: [{ port: 587, cidrs: ["192.0.2.0/24"], ...rule }] });
+const taskOnAws = (stack: TerraformStack) =>
+  new MesosTask(stack, "Task", { cluster: testCluster(stack), taskName: "task", image: "nginx" });
+const jobOnAws = (stack: TerraformStack) =>
+  new MesosJob(stack, "Job", { cluster: testCluster(stack), jobName: "job", image: "nginx" });
 const router = (stack: TerraformStack, options: Partial<RouterOptions>) =>
   void hosts(stack, { router: { cidrs: ["192.0.2.0/24"], ...options } });
 const route = (stack: TerraformStack, props: TaskRoute) => task(stack, { ports: [80], routes: [props] });
@@ -253,6 +258,14 @@ export const TEXTS: Places<string> = {
   "AgentGroupProps.subnetIds": {
     like: ["subnet-77"],
     put: (stack, id) => group(stack, "Big", { subnetIds: [id] }),
+  },
+  "ConstructPaths.keep.deployedPath": {
+    like: ["Seven"],
+    put: (stack, path) => ConstructPaths.keep(stack, "Later", path),
+  },
+  "ConstructPaths.keep.path": {
+    like: ["Seven"],
+    put: (stack, path) => ConstructPaths.keep(stack, path, "Old"),
   },
   "AptPackage.keyFingerprint": {
     like: [SHA256.slice(0, 40).toUpperCase()],
@@ -457,6 +470,10 @@ export const TEXTS: Places<string> = {
   "VolumeProps.deviceName": {
     like: ["/dev/xvdcq"],
     put: (stack, deviceName) => volume(stack, { deviceName }),
+  },
+  "ClusterVolumeProps.volumeName": {
+    like: ["a-volume"],
+    put: (stack, volumeName) => void new Volume(stack, "Data", { cluster: hosts(stack), volumeName }),
   },
   "Volume.fromId.volumeId": {
     like: ["seven@agent-7"],
@@ -775,6 +792,14 @@ export const TEXTS: Places<string> = {
     like: ["image-volumes/services/old7"],
     put: (stack, name) => task(stack, { abandonedData: [name] }),
   },
+  ...addedVariables(
+    "MesosTask",
+    (stack) => new MesosTask(stack, "Task", { ...container(stack), taskName: "web" }),
+  ),
+  ...addedVariables(
+    "MesosJob",
+    (stack) => new MesosJob(stack, "Job", { ...container(stack), jobName: "job" }),
+  ),
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
   "MailOptions.sender": {
     like: ["shop@example.com"],
@@ -877,6 +902,8 @@ export const TEXTS: Places<string> = {
     like: ["a-network"],
     put: (stack, networkName) => void testNetwork(stack, { networkName }),
   },
+  "MesosTask.allowTo.target": { like: ["sg-77"], put: (stack, id) => taskOnAws(stack).allowTo(id, 5432) },
+  "MesosJob.allowTo.target": { like: ["sg-77"], put: (stack, id) => jobOnAws(stack).allowTo(id, 5432) },
   "OutboundRule.cidrs": {
     like: ["198.18.7.0/24"],
     named: "outbound[0].cidrs",
@@ -1398,10 +1425,13 @@ export const NUMBERS: Places<number> = {
     like: [2],
     put: (stack, count) => void testNetwork(stack).allocateSubnetCidrs(count),
   },
+  "NetworkAttributes.zones": { like: [1], put: (stack, zones) => network(stack, { zones }) },
   "NetworkProps.zones": {
     like: [3],
     put: (stack, zones) => void new Network(stack, "Network", { networkName: "demo", zones }),
   },
+  "MesosTask.allowTo.port": { like: [5477], put: (stack, port) => taskOnAws(stack).allowTo("sg-1", port) },
+  "MesosJob.allowTo.port": { like: [5477], put: (stack, port) => jobOnAws(stack).allowTo("sg-1", port) },
   "OutboundRule.lastPort": {
     like: [588],
     named: "outbound[0].lastPort",
@@ -1479,6 +1509,30 @@ export const NUMBERS: Places<number> = {
     put: (stack, mtu) => cluster(stack, { weave: new WeaveNetwork(stack, "Weave", { mtu }) }),
   },
 };
+
+function container(stack: TerraformStack) {
+  return { cluster: importedCluster(stack), image: "nginx" };
+}
+
+function addedVariables(type: string, make: (stack: TerraformStack) => MesosTask | MesosJob): Places<string> {
+  return {
+    [`${type}.addEnvironment.name`]: {
+      like: ["A_NAME"],
+      put: (stack, name) => make(stack).addEnvironment(name, "1"),
+      named: "environment",
+    },
+    [`${type}.addEnvironment.value`]: {
+      like: ["a value"],
+      put: (stack, value) => make(stack).addEnvironment("NAME", value),
+      named: "environment",
+    },
+    [`${type}.addSecret.name`]: {
+      like: ["A_SECRET"],
+      put: (stack, name) => make(stack).addSecret(name, someSecret(stack)),
+      named: "secrets",
+    },
+  };
+}
 
 function someVariable(stack: TerraformStack): string {
   return new TerraformVariable(stack, "secret", { type: "string", sensitive: true }).stringValue;

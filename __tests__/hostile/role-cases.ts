@@ -18,7 +18,42 @@ function statement(like: string, part: (text: string) => TaskRoleStatement): Cas
   return role(like, (text) => ({ statements: [{ actions: ["s3:*"], resources: ["*"], ...part(text) }] }));
 }
 
+function granting(like: string, grant: (role: TaskRole, text: string) => void): Case<string> {
+  return {
+    like: [like],
+    put: (stack, text) => grant(new TaskRole(stack, "Role", { cluster: cluster(stack) }), text),
+  };
+}
+
+const [BUCKET, PLACE] = ["arn:aws:s3:::files", "eu-west-1:123456789012"];
+
+const GRANTS = [
+  ...(["grantRead", "grantPut", "grantDelete", "grantWrite", "grantReadWrite"] as const).flatMap((name) => [
+    [`TaskRole.${name}.bucket`, granting("arn:aws:s3:::seven", (one, arn) => one[name](arn))] as const,
+    [
+      `TaskRole.${name}.objectsKeyPattern`,
+      granting("seven/*", (one, keys) => one[name](BUCKET, keys)),
+    ] as const,
+  ]),
+  ...(
+    [
+      ["queue", `sqs:${PLACE}:seven`, "grantSendMessages", "grantConsumeMessages"],
+      ["table", `dynamodb:${PLACE}:table/seven`, "grantReadData", "grantWriteData", "grantReadWriteData"],
+      ["secret", `secretsmanager:${PLACE}:secret:seven-AbCdEf`, "grantReadSecret", "grantWriteSecret"],
+    ] as const
+  ).flatMap(([kind, like, ...names]) =>
+    names.map(
+      (name) =>
+        [`TaskRole.${name}.${kind}`, granting(`arn:aws:${like}`, (one, arn) => one[name](arn))] as const,
+    ),
+  ),
+];
+
 export const ROLE_TEXTS: Record<string, Case<string>> = {
+  ...Object.fromEntries(GRANTS),
+  "GrantOptions.keyArn": granting(`arn:aws:kms:${PLACE}:key/seven`, (one, keyArn) =>
+    one.grantRead(BUCKET, "*", { keyArn }),
+  ),
   "TaskRole.fromRoleArn.roleArn": {
     like: [`${IAM}:role/seven`],
     put: (stack, arn) =>

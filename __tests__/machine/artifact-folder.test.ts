@@ -1,10 +1,11 @@
 import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { Testing } from "cdktf";
-import { storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../lib/contracts/artifact-folder";
+import { folderPath, storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../lib/contracts/artifact-folder";
 import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
+import { stackFolder } from "../../lib/private/stack-paths";
 import { writeFolder } from "../../cli/commands/save-artifacts/write-folder";
 import { imageParts } from "../../cli/machine-image/packer-template";
 import { testCluster, testStack, warningsOf } from "../support/stacks";
@@ -63,9 +64,12 @@ describe("a folder of artifacts", () => {
   });
 
   it("may be named with ~", () => {
-    expect(savedArtifacts(testStack(), `~/${relative(homedir(), folder)}`)).toEqual(
-      savedArtifacts(testStack(), folder),
-    );
+    const written = `~/${relative(homedir(), folder)}`;
+
+    expect(savedArtifacts(testStack(), written).map(({ path }) => resolve(folderPath(path)))).toEqual([
+      pathOf(".deb"),
+      pathOf(".gz"),
+    ]);
   });
 
   it("must exist, and not be a file", async () => {
@@ -82,7 +86,7 @@ describe("a folder of artifacts", () => {
     const waits = { depends_on: expect.arrayContaining([`terraform_data.${refusing}`]) };
 
     expect(Object.values(machines)).toMatchObject([waits, waits]);
-    expect(() => imageParts(stack.toTerraform(), "mine", {})).toThrow(UNUSABLE_FOLDER);
+    expect(() => imageParts(stack.toTerraform(), "mine", { folder })).toThrow(UNUSABLE_FOLDER);
   });
 
   it("reads a list that Windows has saved", () => {
@@ -93,8 +97,9 @@ describe("a folder of artifacts", () => {
 
   it("is uploaded by Packer as by Terraform, before the wait for the boot", () => {
     const stack = testStack();
-    testCluster(stack, { artifactFolder: folder });
-    const { build } = imageParts(configurationOf(stack), "mine", {}).template as Block;
+    testCluster(stack, { artifactFolder: relative(".", folder) });
+    const { build } = imageParts(configurationOf(stack), "mine", { folder: stackFolder(stack) })
+      .template as Block;
 
     expect(build.provisioner).toMatchObject([
       { shell: { inline: expect.arrayContaining([expect.stringMatching(/^mkdir/)]) } },

@@ -64,7 +64,10 @@ describe("the check of the agents", () => {
 
       expect(all.filter(({ address }) => !targets.includes(address))).toEqual(
         all.filter(
-          (one) => one === check || /Launcher_(Links|ComposeData)/.test(one.id) || installing().includes(one),
+          (one) =>
+            one === check ||
+            /Launcher_(Links|ComposeData|DataGate)/.test(one.id) ||
+            installing().includes(one),
         ),
       );
       expect(targetsBesideAgentCheck(plan(["no-op"]), template)).toEqual([]);

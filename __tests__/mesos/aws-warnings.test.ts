@@ -50,17 +50,17 @@ describe("the warning of a closed database", () => {
   });
 
   it.each([
+    ["an attribute", postgres.address, "call allowTo(GROUP, 5432) of the task"],
+    ["a function", Fn.join("/", [postgres.endpoint, "shop"]), "(GROUP, 5432)"],
     [
-      "an attribute",
-      postgres.address,
-      "add { port: 5432, securityGroupId: GROUP.id } to 'outbound' of test/Cluster",
+      "a port that only the cluster's own machines have open",
+      database("mysql", 5050).address,
+      "(GROUP, 5050)",
     ],
-    ["a function", Fn.join("/", [postgres.endpoint, "shop"]), "port: 5432"],
-    ["a port that only the cluster's own machines have open", database("mysql", 5050).address, "port: 5050"],
-    ["JSON", Fn.jsonencode({ a: [], b: {}, c: [null], hosts: [postgres.address] }), "port: 5432"],
+    ["JSON", Fn.jsonencode({ a: [], b: {}, c: [null], hosts: [postgres.address] }), "(GROUP, 5432)"],
     ["a list", Fn.join(",", variable.listValue), ""],
-    ["a literal", `postgres://${HOST}:5433/shop`, "port: 5433"],
-    ["a cache", "shop.a1b2c3.ng.0001.use2.cache.amazonaws.com:6379", "port: 6379"],
+    ["a literal", `postgres://${HOST}:5433/shop`, "(GROUP, 5433)"],
+    ["a cache", "shop.a1b2c3.ng.0001.use2.cache.amazonaws.com:6379", "(GROUP, 6379)"],
     ["an open port", database("mysql").address, ""],
     ["a port that the program opens itself", database("sqlserver-ex").address, ""],
     ["a port that may be open", `${HOST} ${database("postgres", variable.numberValue).address}`, ""],

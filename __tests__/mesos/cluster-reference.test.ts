@@ -112,17 +112,19 @@ describe("MesosCluster.fromProject", () => {
   });
 
   it.each([
-    [{ backend: { local: { path: "../a.tfstate" } } }, "default", { path: "/stacks/a.tfstate" }],
-    [{}, "live", { path: "/stacks/a/terraform.tfstate.d/live/terraform.tfstate" }],
+    [{ backend: { local: { path: "../a.tfstate" } } }, "default", { path: "../../other/a.tfstate" }],
+    [{}, "live", { path: "../../other/a/terraform.tfstate.d/live/terraform.tfstate" }],
     [
       { cloud: { organization: "us", token: "t", workspaces: { name: "a" } } },
       "default",
       { organization: "us", workspaces: { name: "a" } },
     ],
   ])("finds the state of %j", (terraform, workspace, config) => {
-    const stack = { name: "a", folder: "/stacks/a", needs: () => [], template: { terraform } };
+    const reader = testStack();
+    const folder = join(App.of(reader).outdir, "other/a");
+    const stack = { name: "a", folder, needs: () => [], template: { terraform } };
 
-    expect(stateReader(stack, workspace).config).toEqual(config);
+    expect(stateReader(reader, stack, workspace).config).toEqual(config);
   });
 
   it("keeps the name and login of a host", () => {

@@ -1,16 +1,25 @@
 import { DataAwsRegion } from "@cdktf/provider-aws/lib/data-aws-region";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { type ITerraformDependable, TerraformHclModule, TerraformStack, Testing } from "cdktf";
+import {
+  type ITerraformDependable,
+  TerraformHclModule,
+  type TerraformResource,
+  TerraformStack,
+  Testing,
+} from "cdktf";
+import type { Construct } from "constructs";
 import {
   ComposeApplication,
   HostCluster,
+  type IVolume,
   MesosJob,
   MesosTask,
   SockShop,
+  TaskImage,
   TaskSecret,
   VolumeBackup,
 } from "../../lib";
-import { dependenciesOf, withDependents } from "../../cli/deploy/part/dependencies";
+import { dependenciesOf, withDependents, withNeeds } from "../../cli/deploy/part/dependencies";
 import { allResourcesOf, type Template } from "../../client/stacks/template";
 import { writeProject } from "../compose/projects";
 import { shopOn } from "../support/shop-volumes";
@@ -111,6 +120,69 @@ describe("dependsOn", () => {
     expect(JSON.stringify(resources.filter(({ address }) => waiting.has(address)))).not.toContain(
       "create_before_destroy",
     );
+  });
+
+  describe("makes no cycle through what tasks share", () => {
+    const resourceOf = ({ node }: Construct) => node.defaultChild as TerraformResource;
+
+    /** Whether one resource waits for another, by the beginnings of their ids. It expects that nothing waits for itself. */
+    function order(declare: (stack: TerraformStack, cluster: HostCluster) => void) {
+      const stack = testStack();
+      declare(
+        stack,
+        new HostCluster(stack, "Hosts", { clusterName: "demo", masters: hosts, agents: hosts, ssh }),
+      );
+      const all = dependenciesOf(JSON.parse(Testing.synth(stack)) as Template);
+      const needs = (address: string) => withNeeds(all, all.get(address) ?? []);
+      const find = (id: string) =>
+        [...all.keys()].find((one) => new RegExp(`\\.${id}(?:_[0-9A-F]{8})?$`).test(one)) as string;
+      expect([...all.keys()].filter((address) => needs(address).has(address))).toEqual([]);
+      return (later: string, earlier: string) => needs(find(later)).has(find(earlier));
+    }
+
+    it("such as an upload, which still waits for the other entries", () => {
+      const compose = "services: { web: { image: app:1, volumes: [./site:/site] } }";
+      const waits = order((stack, cluster) => {
+        const blog = new ComposeApplication(stack, "Blog", {
+          cluster,
+          files: [writeProject({ "compose.yaml": compose, "site/a": "1" })],
+        });
+        const web = resourceOf(blog.task("web"));
+        const shared = { cluster, image, volumes: [{ volume: blog.volume as IVolume, path: "/all" }] };
+        const [own, after] = [new Resource(stack, "Own"), new Resource(stack, "After", { dependsOn: [web] })];
+        new MesosTask(stack, "Task", { ...shared, taskName: "task", dependsOn: [web, own] });
+        new MesosJob(stack, "Job", { ...shared, jobName: "job", dependsOn: [after] });
+      });
+
+      expect([
+        waits("Task", "Blog_web"),
+        waits("Job", "After"),
+        waits("Blog_Upload[0-9a-f]+", "Own"),
+      ]).toEqual([true, true, true]);
+    });
+
+    it("such as an image, whose scheduled jobs otherwise follow its services", () => {
+      const built = TaskImage.fromFolder(writeProject({ Dockerfile: "FROM scratch" }));
+      const waits = order((stack, cluster) => {
+        const nightly = (id: string) =>
+          new MesosJob(stack, id, {
+            cluster,
+            image: built,
+            jobName: id.toLowerCase(),
+            schedule: "03:00",
+            timeZone: "UTC",
+          });
+        new MesosTask(stack, "Web", {
+          cluster,
+          image: built,
+          taskName: "web",
+          dependsOn: [resourceOf(nightly("First"))],
+        });
+        nightly("Second");
+      });
+
+      expect([waits("Web", "First"), waits("Second", "Web")]).toEqual([true, true]);
+    });
   });
 
   it("waits for the whole stack of a resource elsewhere", () => {

@@ -38,16 +38,6 @@ describe("ids of existing resources", () => {
       `test/Cluster: ${idRefusal("masters.instanceId", id)}`,
     );
   });
-
-  it("are refused as a list token", () => {
-    const stack = testStack();
-    const publicSubnetIds = new TerraformVariable(stack, "ids", { type: "list(string)" }).listValue;
-
-    expect(() => Network.fromAttributes(stack, "Network", { ...attributes, publicSubnetIds })).toThrow(
-      "test/Network: 'publicSubnetIds' must be a list known at synth, got a token; " +
-        "give the list itself, its entries may be tokens",
-    );
-  });
 });
 
 describe("existing hosts", () => {

@@ -30,6 +30,7 @@ describe("Launcher", () => {
 
     expect(uploads()).toEqual(
       ["1", "2"].map((number) => ({
+        lifecycle: number === "1" ? { precondition: [expect.anything()] } : undefined,
         triggers: {
           files: FILES,
           instance_id: `i-${number}`,

@@ -55,7 +55,7 @@ describe("MesosTask", () => {
         repair: "",
         generation: GENERATION,
       },
-      lifecycle: { ignore_changes: ['triggers["generation"]'] },
+      lifecycle: { ignore_changes: ['triggers["generation"]', 'triggers["fingerprints"]'] },
       depends_on: [
         expect.stringContaining("terraform_data.Cluster_Launcher_Teardown_Services_"),
         expect.stringContaining("null_resource.Cluster_Launcher_Master1_"),
@@ -259,7 +259,7 @@ describe("MesosTask", () => {
 
       expect(triggers).toEqual({
         spec: expect.not.stringContaining("${"),
-        "spec.environment.A": "http://${var.a}/",
+        "spec.environment.A-part-1": "${var.a}",
         "spec.environment.B": "${var.b}",
         master_1: "i-1",
         master_2: "i-2",
@@ -294,7 +294,9 @@ describe("MesosTask", () => {
     );
 
     it("fails when taskName is a token", () => {
-      expect(refusal({ taskName: token() })).toBe(`test/Web: ${rule}, got a token`);
+      expect(refusal({ taskName: token() })).toBe(
+        `test/Web: ${rule}, got a token; give a value that is known at synth`,
+      );
     });
 
     it("fails when the name is taken", () => {
@@ -488,15 +490,6 @@ describe("MesosTask", () => {
     it("fails when a port is a token", () => {
       expect(refusal({ ports: [Token.asNumber(token())] })).toBe(
         "test/Web: 'ports' must be known at synth, got a token; give the number itself",
-      );
-    });
-  });
-
-  describe("renderDefinition", () => {
-    it("fails with the task's path when a token is next to characters that cannot be quoted", () => {
-      expect(refusal({ environment: { A: `"${token()}"` } })).toBe(
-        "test/Web: the text around a Terraform value must not contain quotes, backslashes, $, %, control " +
-          `characters or decomposed letters, got "\\"\\"" there; pass the value alone`,
       );
     });
   });

@@ -10,7 +10,7 @@ import { testTask } from "../support/task-spec";
 type Props = Partial<MesosTaskProps>;
 
 const specOf = (props: Props) => serviceSpec(testTask(props));
-const triggersOf = (props: Props) => specTriggers(testStack(), specOf(props));
+const triggersOf = (props: Props) => specTriggers(specOf(props), "cluster");
 const variable = () => new TerraformVariable(testStack(), "a", {}).stringValue;
 
 test("the state has the image, the replicas and the names of variables as they are", () => {
@@ -74,6 +74,23 @@ test("a plan reads each Terraform value back from its own trigger", () => {
     labels: { '"1"': "u\u0308 ${x}", è: '"2"', é: '"3"' },
   });
   expect(specIn(json, {})?.args).toEqual(["a", UNKNOWN]);
+});
+
+test("the state has only a hash of the text around a Terraform value, and a plan joins them again", () => {
+  const value = variable();
+  const props = (password: string): Props => ({
+    environment: { URL: `db://app:${password}@${value}/${value}` },
+    args: [`"${password}${value}`],
+  });
+  const { json, values } = markedSpec(specOf(props("sesame")));
+  const known = Object.fromEntries(Object.keys(values).map((trigger) => [trigger, '"x"']));
+
+  expect(JSON.stringify(triggersOf(props("sesame")))).not.toContain("sesame");
+  expect(triggersOf(props("sesame")).spec).not.toBe(triggersOf(props("simsim")).spec);
+  expect(specIn(json, known)).toMatchObject({
+    environment: { URL: 'db://app:sesame@"x"/"x"' },
+    args: ['"sesame"x"'],
+  });
 });
 
 test("the order of variables and labels changes nothing", () => {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-import { TerraformOutput, type TerraformStack, TerraformVariable } from "cdktf";
+import { Lazy, TerraformOutput, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { definitionText } from "../../lib/mesos/workloads/task-definitions/task-definition";
 import { anyText } from "../support/any-text";
@@ -69,7 +69,7 @@ describe("definitionText", () => {
   it("passes through cdktf unchanged too", () => {
     const infos = fc.sample(taskInfos, { numRuns: 100, seed: 20261123 });
     const stack = testStack();
-    new TerraformOutput(stack, "texts", { value: infos.map(definitionText) });
+    new TerraformOutput(stack, "texts", { value: infos.map((info) => definitionText(info)) });
 
     const written: string[] = configurationOf(stack).output.texts.value;
 
@@ -99,27 +99,24 @@ describe("definitionText", () => {
     expect(synthesized(stack, text)).toBe('["\\u0024{",${jsonencode(var.a)},"}",${jsonencode(var.b)}]');
   });
 
-  it("fails when a string contains a number token", () => {
-    const port = new TerraformVariable(testStack(), "port", { type: "number" }).numberValue;
+  it("makes a text of a number that only Terraform knows", () => {
+    const stack = testStack();
+    const port = new TerraformVariable(stack, "port", { type: "number" }).numberValue;
+    new TerraformOutput(stack, "text", { value: definitionText([`${port}`, `:${port}`]) });
 
-    expect(() => definitionText({ a: `port ${port}` })).toThrow(
-      new Error(
-        "a string must not contain a number that only Terraform knows; convert the number with Fn.tostring(…)",
-      ),
+    expect(JSON.parse(Testing.synth(stack)).output.text.value).toBe(
+      '[${jsonencode(tostring(var.port))},${jsonencode(":${var.port}")}]',
     );
   });
 
-  test.each(['"', "\\", "$", "%{", "\n", "\u007f", "e\u0301"])(
-    "fails when %j is next to a Terraform value",
-    (sign) => {
-      const host = variable(testStack(), "host");
+  it("keeps the types of lists and of single tokens where it is asked to", () => {
+    const stack = testStack();
+    const any = variable(stack, "any");
+    const list = Lazy.listValue({ produce: () => ['"', any] });
+    new TerraformOutput(stack, "text", { value: definitionText([list, any], { keepsTypes: true }) });
 
-      expect(() => definitionText({ a: `a${sign}${host}b` })).toThrow(
-        new Error(
-          "the text around a Terraform value must not contain quotes, backslashes, $, %, control characters or " +
-            `decomposed letters, got ${JSON.stringify(`a${sign}b`)} there; pass the value alone`,
-        ),
-      );
-    },
-  );
+    expect(JSON.parse(Testing.synth(stack)).output.text.value).toBe(
+      '[${jsonencode(["\\"", var.any])},${jsonencode(var.any)}]',
+    );
+  });
 });

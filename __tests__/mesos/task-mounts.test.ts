@@ -163,7 +163,7 @@ describe("the files of a task", () => {
     expect(inputsIn(JSON.parse(text) as object, "send-secrets")[0]?.files?.parts[0]).toContain("SecretFiles");
     expect(text).toContain("base64encode(var.password)");
     expect(text).toContain(":parameter/shop/key");
-    expect(text).toContain('"spec.environment.file_3": "${var.url}"');
+    expect(text).toContain('"spec.environment.file_3": "${var.url}');
   });
 
   it.each<[string, () => unknown, string]>([

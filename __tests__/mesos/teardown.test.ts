@@ -7,6 +7,7 @@ import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { stepInput } from "../../client/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { runsStep } from "../support/steps";
 import { type Block, configurationOf } from "../support/template";
 
 function teardown(attributes: Partial<MesosClusterAttributes>, ...taskNames: string[]): Block {
@@ -59,7 +60,7 @@ describe("Teardown", () => {
         service: "${each.key}",
         owner: "${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}",
       },
-      provisioner: [STOPPER],
+      provisioner: [runsStep("check-data"), STOPPER],
       depends_on: ["terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B"],
     });
   });
@@ -218,6 +219,7 @@ describe("Teardown", () => {
       expect.stringContaining("Cluster_Launcher_Teardown_Launcher_"),
       expect.stringContaining("Cluster_Launcher_Teardown_Services_"),
       expect.stringContaining("Cluster_PrivateKey_"),
+      "MesosPaths",
     ]);
   });
 });

@@ -167,7 +167,7 @@ describe("VolumeBackup", () => {
       { heartbeatUrl: "https://example.com/hunter2" as never },
       /^(?!.*hunter2).*'heartbeatUrl' must be a TaskSecret/,
     ],
-    [{ volume: {} as never }, "'volume' must be a result of addVolume"],
+    [{ volume: {} as never }, "'volume' must be a Volume or"],
   ])("refuses %j", (props, message) => {
     expect(() => declared().backUp("a", "one", props)).toThrow(message);
   });
@@ -176,7 +176,7 @@ describe("VolumeBackup", () => {
     const { stack, backUp } = declared();
     const volume = Volume.fromId(importedCluster(stack), "db@agent-1");
     expect(() => backUp("a", "one", { volume })).toThrow(
-      `'volume' must be added in this stack, got "db@agent-1" of another one; declare the backup in the stack of the cluster`,
+      `'volume' must be added in this stack, got "db@agent-1" of another one; declare the backup in the stack that declares`,
     );
   });
 });

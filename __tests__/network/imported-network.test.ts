@@ -1,9 +1,9 @@
-import { TerraformVariable } from "cdktf";
+import { TerraformHclModule, TerraformOutput, TerraformVariable } from "cdktf";
 
 import type { NetworkAttributes } from "../../lib/network/imported-network";
 import { Network } from "../../lib/network/network";
-import { testStack } from "../support/stacks";
-import { allResources } from "../support/template";
+import { testCluster, testStack } from "../support/stacks";
+import { allResources, configurationOf } from "../support/template";
 
 const ATTRIBUTES: NetworkAttributes = {
   vpcId: "vpc-1",
@@ -186,7 +186,53 @@ describe("Network.fromAttributes", () => {
       const token = new TerraformVariable(stack, "range", { type: "string" }).stringValue;
 
       expect(() => Network.fromAttributes(stack, "Network", { ...ATTRIBUTES, [property]: token })).toThrow(
-        new Error(`test/Network: '${property}' must be a literal network like "10.0.0.0/16", got a token`),
+        new Error(
+          `test/Network: '${property}' must be a literal network like "10.0.0.0/16", got a token; give a value that is known at synth`,
+        ),
+      );
+    });
+  });
+
+  describe("with the lists of a VPC module", () => {
+    function fromModule(more: (list: (name: string) => string[]) => Partial<NetworkAttributes>) {
+      const stack = testStack();
+      const vpc = new TerraformHclModule(stack, "vpc", { source: "terraform-aws-modules/vpc/aws" });
+      const list = (name: string) => vpc.getList(name);
+      const lists = { publicSubnetIds: list("subnets"), publicRouteTableIds: list("tables") };
+      const { vpcId, vpcCidr, reservedCidr } = ATTRIBUTES;
+      const network = Network.fromAttributes(stack, "Network", {
+        vpcId,
+        vpcCidr,
+        reservedCidr,
+        availabilityZones: ["eu-west-1a", "eu-west-1b"],
+        ...lists,
+        ...more(list),
+      });
+      const { availabilityZones: zones, publicSubnetIds: subnets, publicRouteTableIds: tables } = network;
+      new TerraformOutput(stack, "lists", { value: { zones, subnets, tables } });
+      testCluster(stack, { network });
+      return configurationOf(stack).output.lists.value;
+    }
+
+    it("takes an entry for each zone, and lets zones share a route table", () => {
+      expect(fromModule(() => ({}))).toMatchObject({
+        subnets: ["${tolist(module.vpc.subnets).0}", "${tolist(module.vpc.subnets).1}"],
+        tables: ["${element(tolist(module.vpc.tables), 0)}", "${element(tolist(module.vpc.tables), 1)}"],
+      });
+    });
+
+    it("takes the names of the zones too, if their number is given", () => {
+      const { zones, subnets } = fromModule((list) => ({ availabilityZones: list("azs"), zones: 3 }));
+
+      expect([zones[2], subnets.length]).toEqual(["${tolist(module.vpc.azs).2}", 3]);
+    });
+
+    it("needs that number", () => {
+      expect(() => fromModule((list) => ({ availabilityZones: list("azs") }))).toThrow(
+        /^test\/Network: 'availabilityZones' must .*, got a token; set 'zones'/,
+      );
+      expect(() => fromModule(() => ({ zones: 3 }))).toThrow(
+        "'zones' must be 2, the number of 'availabilityZones', got 3",
       );
     });
   });

@@ -134,6 +134,34 @@ describe("the example existing-vpc, with the real provider and a shell in anothe
     });
   });
 
+  it("opens the database's port in both groups before the task starts, and outputs the URL", () => {
+    const [[agents], [database]] = [
+      deployed("aws_security_group.Mesos_Firewall_Agents"),
+      deployed("aws_security_group.Database"),
+    ];
+    const rules = ["egress", "ingress"].flatMap((way) =>
+      deployed(`aws_vpc_security_group_${way}_rule.Mesos_Outbound`),
+    );
+    const { outputs } = JSON.parse(readFileSync(join(folder, "terraform.tfstate"), "utf8"));
+
+    expect(rules).toMatchObject([
+      {
+        to_port: 5432,
+        security_group_id: agents?.id,
+        referenced_security_group_id: expect.stringContaining(`${database?.id}`),
+      },
+      {
+        to_port: 5432,
+        security_group_id: database?.id,
+        referenced_security_group_id: expect.stringContaining(`${agents?.id}`),
+      },
+    ]);
+    expect(
+      valuesOf("null_resource.Api_", "dependencies").filter((one) => `${one}`.includes("_Outbound_")),
+    ).toHaveLength(2);
+    expect(outputs.mesos_urls.value).toEqual([`http://${valuesOf("aws_lb.", "dns_name")[0]}`]);
+  });
+
   it("plans no change afterwards", async () => {
     const plan = await terraform("plan");
 

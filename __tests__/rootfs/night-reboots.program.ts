@@ -47,10 +47,7 @@ describe("the first master", () => {
 
   /** Installs a launcher that has a Node of its own. */
   function provideNode(node: string): void {
-    sandbox.write(
-      "etc/systemd/system/mesos-task@.service",
-      `ExecStart=${sandbox.path("launcher/bin/run-task")} %i\n`,
-    );
+    sandbox.write("etc/systemd/system/mesos-launcher.folder", `${sandbox.path("launcher")}\n`);
     sandbox.program("launcher/node", `CDKTF_MESOS_SYSTEM_FOLDER=${sandbox.directory} exec ${node} "$@"`);
     sandbox.write("opt/cdktf-mesos/lib/reboots.js", programText("reboots"));
   }

@@ -244,7 +244,7 @@ describe("the curl of an agent", () => {
 
     expect(await pull("manifests", "app")).toMatchObject({
       code: 22,
-      stderr: `${registry.host} needs a login, or has no such image: authentication required; set 'registryAuth'`,
+      stderr: `${registry.host} needs a login, or has no such image: authentication required; set 'registryAuth' [image-not-found]`,
     });
     login("wrong");
     expect(await pull("manifests", "app")).toMatchObject({
@@ -265,13 +265,13 @@ describe("the curl of an agent", () => {
       return stderr;
     };
     const forArm =
-      "the image is for linux/arm64, and the agents are linux/amd64; build it with: docker build --platform linux/amd64";
+      "[wrong-platform] the image is for linux/arm64, and the agents are linux/amd64; build it with: docker build --platform linux/amd64";
 
     expect(await reason("manifests", "arm-index")).toBe(forArm);
     const { config } = JSON.parse((await pull("manifests", "arm")).stdout.split("\r\n\r\n")[1] ?? "");
     expect(await reason("blobs", config.digest)).toBe(forArm);
     expect(await reason("manifests", "v9")).toBe(
-      `${registry.host} has no such image or tag: manifest unknown`,
+      `${registry.host} has no such image or tag: manifest unknown [image-not-found]`,
     );
     registry.refusal = { status: 429, code: "too many requests" };
     expect(await reason("manifests", "arm")).toBe(`${registry.host} answers 429: too many requests`);

@@ -28,7 +28,7 @@ function declare(dockerfile: string, ...names: string[]): string {
   app.synth();
   const { resource, locals } = readStack(computer.path("out/stacks/test"));
   const teardown = Object.entries(resource?.terraform_data ?? {})
-    .filter(([id]) => id.includes("_Teardown_"))
+    .filter(([id]) => /_(?:Teardown|ComposeData)_/.test(id))
     .map(([id, block]) => [id, { ...block, depends_on: undefined }] as const);
   const part = { locals, resource: { terraform_data: Object.fromEntries(teardown) } };
   computer.write("out/stacks/test/cdk.tf.json", JSON.stringify(part));

@@ -54,8 +54,8 @@ describe("volumes", () => {
 
     expect(await sandbox.node("volumes", "create", folder, "empty")).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining(
-        "an earlier volume db has left data on this host. To use it, set 'useKeptData'",
+      stderr: expect.stringMatching(
+        /an earlier volume db has left data.*'useKeptData'.*ComposeApplication.*'volume'/,
       ),
     });
     expect((await sandbox.node("volumes", "create", folder, "kept")).code).toBe(0);
@@ -170,6 +170,33 @@ describe("volumes", () => {
     expect(sandbox.read("run/cdktf-mesos-volumes.env")).toContain(";shared-volume-db@nas:1;volume-db@nas:1");
   });
 
+  it("refuses a name that another stack holds, or that another agent knows, unless the volume says what to do", async () => {
+    const check = async (data: string) => {
+      const { code, stderr } = await sandbox.node("volumes", "check-name", "volume-db@nas", folder, data);
+      return code === 0 ? "passes" : stderr;
+    };
+    const offering = (...names: string[]) => {
+      const slaves = names.map((name) => ({ resources: { cpus: 1, [name]: 1 } }));
+      sandbox.command("curl", `echo '${JSON.stringify({ slaves })}'`);
+    };
+
+    sandbox.command("curl", "exit 7");
+    expect(await check("empty")).toContain("no master answers");
+    offering("volume-db@nas", "volume-db-2@pi", "shared-volume-x@pi");
+    expect(await check("empty")).toBe("passes");
+    offering("volume-db@pi");
+    expect(await check("empty")).toContain("set 'host' of the volume to pi");
+    expect(await check("fresh")).toBe("passes");
+
+    await sandbox.node("volumes", "create", folder, "empty", "production");
+    await sandbox.node("volumes", "offer", "require", `volume-db@nas:${folder}`);
+    for (const data of ["empty", "fresh"])
+      expect(await check(data)).toContain("another stack has a volume db");
+    expect(await check("kept")).toBe("passes");
+    sandbox.write("volumes/home/db/arrived", "");
+    expect(await check("empty")).toBe("passes");
+  });
+
   it("deletes no data that another stack has taken over", async () => {
     const release = (...owner: string[]) =>
       sandbox.node("volumes", "release", "volume-db@nas", folder, "delete", ...owner);
@@ -180,7 +207,7 @@ describe("volumes", () => {
 
     // The state of an earlier release has no owner.
     for (const owner of [["old"], []])
-      expect(await release(...owner)).toMatchObject({ code: 0, stdout: "taken\n" });
+      expect(await release(...owner)).toMatchObject({ code: EXIT_CODES.takenVolume });
     expect(existsSync(`${folder}/data/rows`)).toBe(true);
     expect(await release("new")).toMatchObject({ code: 0, stdout: "" });
     expect(existsSync(folder)).toBe(false);

@@ -44,9 +44,16 @@ function withLocals(text: string): Block {
 /** A configuration with `hash` for each hash of secrets, which only Terraform can compute. */
 export function withoutSecretHashes(text: string): string {
   const hash = String.raw`local\.\w*(?:Secrets|Logins|DnsKeys)Hash\w*`;
-  return text
+  return withoutConversions(text)
     .replace(new RegExp(String.raw`\$\{jsonencode\(${hash}\)\}`, "g"), '\\"hash\\"')
     .replace(new RegExp(String.raw`\$\{${hash}\}`, "g"), "hash");
+}
+
+/** Leaves out how a Terraform value is made a text. `__tests__/hostile/tokens.program.ts` tests that. */
+function withoutConversions(text: string): string {
+  return text
+    .replaceAll('${\\"\\"}"', '"')
+    .replace(/jsonencode\(tostring\(([\w.[\]-]+)\)\)/g, "jsonencode($1)");
 }
 
 function withoutKeyCheck(dependencies: string[]): string[] | undefined {
@@ -69,10 +76,13 @@ export function dataSourcesOf(stack: TerraformStack, { tfResourceType }: Binding
   return Object.values(configurationOf(stack).data?.[tfResourceType.replace(/^data_/, "")] ?? {});
 }
 
-/** Every resource of every type. */
+/** The resources that only guard the whole stack. */
+export const GUARDS = /^MesosPaths$|_Data(?:Gate|Check|Memory)_/;
+
+/** Every resource of every type, apart from those. */
 export function allResources(stack: TerraformStack): NamedResource[] {
   const types: Record<string, Record<string, Block>> = configurationOf(stack).resource ?? {};
   return Object.entries(types).flatMap(([type, blocks]) =>
-    Object.entries(blocks).map(([id, block]) => ({ type, id, block })),
+    Object.entries(blocks).flatMap(([id, block]) => (GUARDS.test(id) ? [] : { type, id, block })),
   );
 }

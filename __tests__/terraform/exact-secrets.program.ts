@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Fn, LocalBackend, type LocalExecProvisioner, TerraformResource, TerraformStack } from "cdktf";
-import { MesosTask, TaskFile, TaskSecret } from "../../lib";
+import { MesosTask, RouteCertificate, TaskFile, TaskSecret } from "../../lib";
 import type { StepInputs } from "../../lib/contracts/step-inputs";
 import { stepIn } from "../../lib/contracts/step-format";
 import { readStack } from "../../client/stacks/stack-files";
@@ -16,6 +16,8 @@ import {
   type TerraformProject,
   terraformProject,
 } from "../support/terraform";
+
+type Use = "variable" | "file" | "route";
 
 const DECOMPOSED = "gru\u0308n";
 const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -31,7 +33,7 @@ describeTerraform("a secret from Terraform", () => {
   /** A task whose steps that send secrets each add a line with their variables to the file `uploaded` in the stack's folder. */
   function declare(
     secretsOf: (stack: TerraformStack) => Record<string, TaskSecret>,
-    asFiles = false,
+    use: Use = "variable",
   ): StackFolder {
     project.synth((app) => {
       const stack = new TerraformStack(app, "one");
@@ -43,18 +45,27 @@ describeTerraform("a secret from Terraform", () => {
         `/${name}`,
         TaskFile.fromSecret(secret),
       ]);
+      const routes = Object.values(secrets).map(({ _value }) => ({
+        port: 80,
+        password: _value,
+        certificate: RouteCertificate.none(),
+      }));
       const task = new MesosTask(stack, "Web", {
         cluster,
         taskName: "web",
         image: "app:1",
-        ...(asFiles ? { files: Object.fromEntries(files) } : { secrets }),
+        ...(use === "route"
+          ? { routes }
+          : use === "file"
+            ? { files: Object.fromEntries(files) }
+            : { secrets }),
       });
       const resource = task.node.defaultChild as TerraformResource;
       const steps = resource.provisioners?.slice(0, -1) as LocalExecProvisioner[];
       for (const one of stack.node.findAll())
         if (one instanceof TerraformResource && one !== resource) one.addOverride("provisioner", undefined);
       const command = `node -p "JSON.stringify(process.env)" >>uploaded`;
-      resource.provisioners = steps.map((step) => ({ ...step, command }));
+      resource.provisioners = steps.map((step) => ({ ...step, command, interpreter: undefined }));
     });
     const stack = project.stack("one");
     for (const file of [join(stack.directory, "uploaded"), join(project.directory, "one.tfstate")])
@@ -70,11 +81,11 @@ describeTerraform("a secret from Terraform", () => {
       .map((line) => stepIn(JSON.parse(line), "process")?.input as StepInputs["send-secrets"]);
 
   /** Applies a task with secrets of these values. */
-  async function applied(values: Record<string, string>, asFiles: boolean) {
+  async function applied(values: Record<string, string>, use: Use) {
     const stack = declare(
       (scope) =>
         Object.fromEntries(Object.keys(values).map((name) => [name, TaskSecret.fromVariable(scope, name)])),
-      asFiles,
+      use,
     );
     const file = join(project.directory, "large.tfvars.json");
     fs.writeFileSync(file, JSON.stringify(values));
@@ -94,7 +105,7 @@ describeTerraform("a secret from Terraform", () => {
   it("may have 2 MiB in files", async () => {
     const values = { a: randomBytes(2 ** 20 - 500).toString("hex"), b: "b".repeat(1000) };
 
-    const { stack, errors } = await applied(values, true);
+    const { stack, errors } = await applied(values, "file");
 
     expect(errors).toBe("[]");
     const json = sentBy(stack)
@@ -104,14 +115,21 @@ describeTerraform("a secret from Terraform", () => {
   });
 
   it.each([
-    [2 ** 21, true, "at most 2 MiB of secrets"],
-    [40_000, false, "at most 40000 bytes"],
-  ])("is refused before any step if all have more than %d bytes", async (bytes, asFiles, rule) => {
-    const { stack, errors } = await applied({ a: "x".repeat(bytes), b: "canary".repeat(3) }, asFiles);
+    [2 ** 21, "file", "at most 2 MiB of secrets"],
+    [40_000, "variable", "at most 40000 bytes"],
+  ] as const)("is refused before any step if all have more than %d bytes", async (bytes, use, rule) => {
+    const { stack, errors } = await applied({ a: "x".repeat(bytes), b: "canary".repeat(3) }, use);
 
     expect(errors).toContain(rule);
     expect(errors).not.toMatch(/canary|Y2FuYXJ5/);
     expect(fs.existsSync(join(stack.directory, "uploaded"))).toBe(false);
+  });
+
+  it.each([
+    [96_000, /^\[\]$/],
+    [96_010, /'routes' must have at most 96000 bytes/],
+  ])("of a route is sent or refused in the plan, with %d bytes", async (bytes, expected) => {
+    expect((await applied({ a: "x".repeat(bytes) }, "route")).errors).toMatch(expected);
   });
 
   it("keeps decomposed letters, from wherever it is set", async () => {

@@ -24,6 +24,7 @@ describeTerraform("the names that clean-host gets for a renamed cluster", () => 
       const removal = node.findChild("Master1Removal") as TerraformResource;
       removal.provisioners = removal.provisioners?.map((one) => ({
         ...one,
+        interpreter: undefined,
         command: 'echo "[$NAMES]"',
         environment: {
           NAMES: (

@@ -24,7 +24,7 @@ describeTerraform("the input of a step", () => {
         };
         const step = localStep(stack, "report-secret", () => input as never);
         const command = `'${process.execPath}' -p '"<" + btoa(encodeURI(JSON.stringify(process.env, (k, v) => !k || k.startsWith("CDKTF_MESOS_STEP") ? v : undefined))) + ">"'`;
-        new TerraformData(stack, "Step", { provisioners: [{ ...step, command }] });
+        new TerraformData(stack, "Step", { provisioners: [{ ...step, command, interpreter: undefined }] });
       });
       const { output } = await project.stack("one").apply();
       const environment = JSON.parse(decodeURI(atob(/<([\w+/=]{20,})>/.exec(output)?.[1] ?? ""))) as Record<

@@ -45,7 +45,7 @@ describe("WeaveNetwork", () => {
 
       expect(() => weave({ ipRange })).toThrow(
         new Error(
-          `test/Weave: 'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got a token`,
+          `test/Weave: 'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got a token; give a value that is known at synth`,
         ),
       );
     });

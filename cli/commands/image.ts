@@ -50,7 +50,7 @@ async function image(folder: string, { name, skipSynth, region: given, subnet }:
   const provider = providerSettings(stack, masterOf(stack).address);
   const wanted = given || provider.region || TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION;
   const env = loginEnvironment({ region: wanted, provider });
-  const { id, region, sshUser } = await makeImage(stack, name, { region: wanted, subnet }, env);
+  const { id, region, sshUser } = await makeImage(stack, name, { folder, region: wanted, subnet }, env);
   process.stdout.write(`
 Made ${id} in ${region}. New machines use it with
   "machineImage": "${id}"                              in "context" of cdktf.json, or

@@ -18,15 +18,13 @@ later commands can refresh, change and destroy it. No account, no network, no co
 Machines exist only as records. So you can plan a stack that logs in to machines, such as one with a MesosCluster, but not
 deploy it: use the command rehearse for that. Scripts run by local-exec run on this computer.
 
-cdktf needs --skip-provider-lock, because no provider is downloaded that it could lock.
-
 Exit codes:
   0  the command succeeded
   1  it could not be started, or an argument is wrong
   Otherwise, the exit code is that of the command.
 
 Examples:
-  $ npx ${COMMAND} provider -- npx cdktf diff mesos --skip-provider-lock
+  $ npx ${COMMAND} provider -- npx cdktf diff mesos
   $ npx ${COMMAND} provider -- terraform -chdir=cdktf.out/stacks/mesos plan
   $ npx ${COMMAND} provider --project ../my-app --store /tmp/cloud.json -- npm test`;
 

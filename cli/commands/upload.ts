@@ -31,8 +31,11 @@ export const command: Command = new Command("upload")
 
 async function upload(project: DeployedProject, overwrite: readonly string[]): Promise<void> {
   const cluster = await project.cluster();
-  const { template } = StackRunner.open(project.folder, project.stack);
-  const uploads = declaredUploads(template, stackFolder(project.folder, project.stack)).flatMap((one) => {
+  const stacks = new Set([project.stack, ...(cluster.volumes ?? []).flatMap(({ stack }) => stack ?? [])]);
+  const declared = [...stacks].flatMap((stack) =>
+    declaredUploads(StackRunner.open(project.folder, stack).template, stackFolder(project.folder, stack)),
+  );
+  const uploads = declared.flatMap((one) => {
     const volume = cluster.volumes?.find(({ folder }) => folder === one.manifest.folder);
     return volume === undefined ? [] : { ...one, host: volume.host };
   });

@@ -7,7 +7,6 @@ import { type Choice, readChoice } from "./chosen-services";
 import { commandLine } from "./failure";
 import { withLosses } from "./failure/lost-hosts";
 import { JobRoom } from "./job-room";
-import { refuseInterruptedReplacement } from "./machines/hand-over";
 import { moveStates } from "./move-states";
 import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
@@ -61,7 +60,6 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
   const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
   const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
-    refuseInterruptedReplacement(session.project);
     const runners = session.chosen.map(session.runnerOf);
     try {
       await deployStacks(session, runners, options, names, choice);

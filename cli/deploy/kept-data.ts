@@ -8,6 +8,7 @@ import {
   type DataLoss,
   dataLosses,
   type DataMount,
+  knownServices,
   lossText,
   missingVariablesText,
   recordedServices,
@@ -27,11 +28,9 @@ export async function refuseLostData(planned: PlannedStack, isDeployed?: IsDeplo
   if (losses.length > 0) throw new Error(lossText(losses));
 }
 
-/** Addresses of the resources that record where tasks and Compose services keep their data. */
-export function dataRecords(template: Template): string[] {
-  return allResourcesOf(template)
-    .filter(({ args }) => recordedServices(args.input).length > 0)
-    .map(({ address }) => address);
+/** Whether a stack records where its tasks and Compose services keep their data. */
+export function hasDataRecord(template: Template): boolean {
+  return allResourcesOf(template).some(({ args }) => recordedServices(args.input).length > 0);
 }
 
 /**
@@ -63,8 +62,11 @@ export async function lostData(
       if (isDeployed(name, cluster)) refuseUnset(live, now);
       before.push({ ...liveData(name, live, now, after), isJob });
     }
-    const removed = recordedServices(record.before?.input, "removed");
-    losses.push(...dataLosses(before, after, removed).map((loss) => ({ ...loss, cluster })));
+    const memory = changes.find(
+      (one) => one.cluster === cluster && one.metadata.remembersData && one.planned.deposed === undefined,
+    );
+    const known = knownServices(record.before?.input, memory?.planned.change.before?.triggers_replace);
+    losses.push(...dataLosses(before, after, known).map((loss) => ({ ...loss, cluster })));
   }
   return losses.filter(({ task, cluster }) => isDeployed(task, cluster));
 }

@@ -10,9 +10,10 @@ import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
-import { type Change, changesOf, isTainted, resourcesOf, uploadsAmendments } from "./summary/changes";
+import { type Change, changesOf, resourcesOf, uploadsAmendments } from "./summary/changes";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { UnfinishedMoves } from "./unfinished-moves";
+import { refuseRenamedCluster } from "../migration/renamed-cluster";
 
 /** Options of `deploy` and `diff` that add to a plan. */
 export interface PlanOptions {
@@ -54,6 +55,7 @@ export class StackPlanner {
       return { ...(await runner.planVariant(lenient, {}, signal)), template: runner.template };
     }
     const planned = await runner.plan(false, signal, [], this.repaired(runner));
+    refuseRenamedCluster(planned.plan);
     await refuseLostData(planned);
     return planned;
   }
@@ -77,7 +79,8 @@ export class StackPlanner {
       ...pulled.flatMap((one) => one.replaced),
       ...lostSecretCopies(changes),
     ];
-    if (changes.some(isTainted)) added.push(...(await undoneAmong(named, planned, names !== undefined)));
+    if (changes.some((one) => one.isTainted))
+      added.push(...(await undoneAmong(named, planned, names !== undefined)));
     const replaced = [...new Set([...this.repaired(runner), ...added])];
     let last: DeployPlan = planned;
     const applications = this.choice.applications?.get(runner.name);

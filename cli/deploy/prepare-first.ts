@@ -70,7 +70,7 @@ function preparationsOf({ plan = {}, template }: PlannedStack): string[] {
 
 /** Our scripts that stop or delete something belong to resources of other types. */
 function removesSomething(change: Change): boolean {
-  return change.type !== "null_resource" && isDeleted(change);
+  return change.type !== "null_resource" && !change.metadata.isGuard && isDeleted(change);
 }
 
 function actionsOf({ resource_changes: changes = [] }: Plan = {}): string[] {

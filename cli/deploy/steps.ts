@@ -11,13 +11,18 @@ import { refuseLostData } from "./kept-data";
 import { inSession, type Session } from "./session";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 
-/** Does the work of a command on the cluster that the command line chooses. The project must be synthesized. */
+/**
+ * Does the work of a command on the cluster that the command line chooses. The project must be synthesized.
+ *
+ * @param mayImport whether the command also works in a stack that does not create the cluster
+ */
 export async function inSteps(
   command: string,
   options: ApplyOptions,
   work: (steps: Steps) => Promise<void>,
+  mayImport = false,
 ): Promise<void> {
-  const project = owningMachines(synthesizedProject(options));
+  const project = mayImport ? synthesizedProject(options) : owningMachines(synthesizedProject(options));
   const cluster = await project.cluster();
   await inSession(
     [],
@@ -28,7 +33,9 @@ export async function inSteps(
       const summaries = ({ template }: StackRunner) =>
         clusterSummaries(template).filter(([, { name }]) => name === cluster.name);
       const home = runners.find(({ name }) => name === project.stack);
-      const [own, ...namesakes] = home ? summaries(home).filter(([, one]) => !one.isImported) : [];
+      const [own, ...namesakes] = home
+        ? summaries(home).filter(([, one]) => mayImport || !one.isImported)
+        : [];
       if (home === undefined || own === undefined || namesakes.length > 0)
         throw new Error(
           `the stack ${project.stack} must create exactly one cluster of this name; name another with --stack`,
@@ -58,6 +65,11 @@ export class Steps {
   /** Aborts at Ctrl-C. */
   public get signal(): AbortSignal {
     return this.session.stop.signal;
+  }
+
+  /** The same steps for each of the other stacks, which takes the place of the cluster's. */
+  public get others(): Steps[] {
+    return this.users.map((user) => new Steps(this.session, this.options, user, [], this.cluster, this.path));
   }
 
   /** The resources in the state of the cluster's stack. */

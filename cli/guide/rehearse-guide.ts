@@ -28,8 +28,6 @@ const MADE_UP = {
   TF_VAR_access_key: "made-up",
   TF_VAR_secret_key: "made-up",
   TF_VAR_session_token: "",
-  // no provider is downloaded, so there is none to lock
-  CDKTF_SKIP_PROVIDER_LOCK: "true",
 };
 
 /**

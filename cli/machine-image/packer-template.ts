@@ -1,11 +1,13 @@
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
 import { listOf, metadataOf, resourcesOf, type Template } from "../../client/stacks/template";
 import { userDataFiles } from "../../client/stacks/user-data";
-import { SAVED_UPLOADS, UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
+import { folderPath, SAVED_UPLOADS, UNUSABLE_FOLDER } from "../../lib/contracts/artifact-folder";
 
 /** Where Packer makes an image. */
 export interface ImagePlace {
+  /** The stack's folder, at which its relative paths begin. */
+  readonly folder: string;
   /** By default, that of your AWS profile. */
   readonly region?: string;
   /** Packer must reach a public address in it. By default, one of the default VPC. */
@@ -66,7 +68,7 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
       build: {
         sources: ["source.amazon-ebs.node"],
         provisioner: [
-          ...artifactUpload(template),
+          ...artifactUpload(template, place.folder),
           // the script removes itself: nobody can log in after it
           { shell: { script: SCRIPT, execute_command: "sudo bash {{.Path}}", skip_clean: true } },
         ],
@@ -103,7 +105,7 @@ function sshUserOf(template: Template): string {
 }
 
 /** The steps with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
-function artifactUpload(template: Template): object[] {
+function artifactUpload(template: Template, folder: string): object[] {
   if ([...metadataOf(template).values()].some(({ lacksArtifacts }) => lacksArtifacts))
     throw new Error(UNUSABLE_FOLDER);
   for (const steps of provisionersOf(template)) {
@@ -111,7 +113,10 @@ function artifactUpload(template: Template): object[] {
     if (last < 0) continue;
     // The next step checks the files, and moves them into place.
     return steps.slice(0, last + 2).flatMap(({ file, "remote-exec": shell }): object[] => {
-      if (file) return [{ file: { source: file.source, destination: file.destination } }];
+      if (file)
+        return [
+          { file: { source: resolve(folder, folderPath(file.source ?? "")), destination: file.destination } },
+        ];
       return shell ? [{ shell: { inline: shell.inline } }] : [];
     });
   }

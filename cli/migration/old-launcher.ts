@@ -3,12 +3,18 @@ import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/reques
 import type { BackupCommand } from "../../lib/contracts/requests/reports";
 import type { ReplicaStatus } from "../../lib/contracts/requests/status";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { hasNoLauncher, LAUNCHER_DIRECTORY } from "../../client/cluster/launcher/entry-point";
+import { hasNoLauncher } from "../../client/cluster/launcher/entry-point";
 import type { Ask } from "../../client/cluster/launcher/masters";
 import { LauncherError } from "../../client/cluster/launcher/session";
 import { onHost } from "../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../client/cluster/ssh/ssh-args";
+import { FOLDER_UNIT } from "../../lib/contracts/file-paths";
 import { shellWord } from "../../lib/contracts/shell-word";
+
+/** Shell expression for the folder of such a launcher, which only its unit names. */
+const LAUNCHER_DIRECTORY =
+  `"$(grep --only-matching --perl-regexp "^ExecStart=\\K/.*(?=/bin/run-task )" /etc/systemd/system/${FOLDER_UNIT} 2>/dev/null` +
+  ' || echo /opt/cdktf-mesos/launcher)"';
 
 /** Runs a shell command on the master, and returns its output. */
 type Shell = (command: string) => Promise<string>;

@@ -1,5 +1,4 @@
 /** Finds the stacks that are in an earlier format, and lets Terraform plan them. It changes nothing. */
-import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
@@ -65,7 +64,11 @@ async function plan(
     );
   progress(`${runner.name}: planning its migration`);
   try {
-    return await runner.plan(false, stop.signal, [], dataRecords(runner.template));
+    const planned = await runner.plan(false, stop.signal);
+    if (planned.plan !== undefined) return planned;
+    // After a kill in the last step, nothing else is left to change, and an empty plan has no outputs.
+    const gates = gatesOf(runner.template).map(({ address }) => address);
+    return await runner.plan(false, stop.signal, [], gates);
   } catch (error) {
     if (earlier.length > 0 && lacksRemoteState(error)) return undefined;
     throw error;

@@ -32,7 +32,11 @@ export function readTasks(masters: readonly Files[], running: ReadonlySet<string
   const all = masters.flatMap((files) => new LauncherFolder(files).tasks(running));
   const progress = ([, { completions }]: Dated) => Object.keys(completions).length;
   all.sort((one, other) => one[0] - other[0] || progress(one) - progress(other));
-  const latest = new Map(all.map(([, task]) => [task.name, task]));
+  // If a task ends within seconds, the leader may be the only master that knows its digest.
+  const pins = new Map(all.flatMap(([at, { name, pin }]) => (pin ? [[`${name} ${at}`, pin] as const] : [])));
+  const latest = new Map(
+    all.map(([at, task]) => [task.name, { ...task, pin: pins.get(`${task.name} ${at}`) }]),
+  );
   return [...latest.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 

@@ -6,7 +6,6 @@ import { withPins } from "../../client/cluster/pins";
 import { keepingCopy } from "../../client/cluster/state-copy";
 import { writeWhole } from "../../client/system/write-whole";
 import { type ApplyOptions, applyPlan, confirm } from "../deploy/apply";
-import { dataRecords } from "../deploy/kept-data";
 import type { Session } from "../deploy/session";
 import { print, progress } from "../../client/terminal/print";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
@@ -110,12 +109,11 @@ export class Stack {
     );
   }
 
-  /** Deploys all, but starts no service that was stopped, and runs no job that has finished. A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
+  /** Deploys all, but starts no service that was stopped, and runs no job that has finished. */
   public async deploy(plans: readonly ClusterPlan[]): Promise<void> {
     const { runner, signal } = this;
-    const replaced = dataRecords(runner.template);
     progress(`${runner.name}: starting the tasks`);
-    const planning = runner.planVariant(withoutRepeats(runner.template, plans), { replaced }, signal);
+    const planning = runner.planVariant(withoutRepeats(runner.template, plans), {}, signal);
     await this.apply(planning, plans);
     this.deployed = await planning;
   }

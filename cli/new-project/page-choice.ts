@@ -1,7 +1,6 @@
 /** Chooses the port that gets the route of a new project. */
 import type { ListedPort } from "../../lib/compose/ports/summary";
 import type { WebPort } from "../../lib/compose/web-port";
-import { ONE_ADDRESS, ONLY_LOCALHOST } from "../../lib/contracts/port-reasons";
 import type { Inspection } from "../../lib/compose/inspection";
 import { routeLines } from "./compose-program";
 import { answerTo, type Surroundings } from "./surroundings";
@@ -31,9 +30,7 @@ export async function choosePage(
 export function pageNotes({ web, otherPages, ports }: Inspection): string[] {
   if (web === undefined) return [];
   const isPage = ({ service, taskPort }: ListedPort) => service === web.service && taskPort === web.port;
-  const isLocal = ports.closed.some(
-    (one) => isPage(one) && [ONLY_LOCALHOST, ONE_ADDRESS].includes(one.reason),
-  );
+  const isLocal = ports.closed.some((one) => isPage(one) && one.isBound);
   const others = otherPages.slice(0, 3).map((one) => `--page ${nameOf(one)}`);
   const flags = others.join(" or ") || "--page SERVICE:PORT";
   const note = `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${flags}.`;

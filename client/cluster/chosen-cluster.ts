@@ -69,14 +69,15 @@ export function synthesizedProject(
 
 /** The same project for a command that changes machines or disks. Its `cluster` refuses one that another project creates. */
 export function owningMachines(project: DeployedProject): DeployedProject {
-  const own = async () => {
-    const found = await project.cluster();
-    if (found.otherProject === undefined) return found;
-    throw new Error(
-      `the cluster's machines belong to the project in ${resolve(found.otherProject)}; run this command there`,
-    );
-  };
-  return { ...project, cluster: own };
+  return { ...project, cluster: () => project.cluster().then(requireOwnMachines) };
+}
+
+/** @throws Error if another project creates the cluster */
+export function requireOwnMachines(found: DeployedCluster): DeployedCluster {
+  if (found.otherProject === undefined) return found;
+  throw new Error(
+    `the cluster's machines belong to the project in ${resolve(found.otherProject)}; run this command there`,
+  );
 }
 
 /** Name of the stack with that cluster. A fresh clone is synthesized first. */

@@ -1,9 +1,11 @@
 import { FORMAT } from "../../lib/contracts/format";
-import { stackFolder, hasStack } from "../stacks/stack-files";
+import { hasStack, readStack, stackFolder, stackNames } from "../stacks/stack-files";
+import { progress } from "../terminal/print";
 import {
   chooseCluster,
   type ClusterOutput,
   type MachineOutput,
+  ownOutputs,
   type StackOutputs,
 } from "./outputs/cluster-outputs";
 import { withHomeOutputs } from "./outputs/home-outputs";
@@ -12,7 +14,7 @@ import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
 import type { Bastion } from "../../lib/contracts/output-format";
 import { frontsOf } from "./urls";
-import { type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
+import { declaredVolumes, type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
 
 /** An ssh-agent that holds a key. */
 export interface KeyAgent {
@@ -80,7 +82,30 @@ export function findCluster(project: string, stack: string, wanted?: string): De
   const cluster = chooseCluster(outputs, wanted);
   if (cluster === undefined) throw missingOutputs(project, stack, { status: 0, printed: "" });
   const [current, all] = withHomeOutputs(project, cluster, outputs);
-  return clusterOf(current, stackFolder(project, stack), all);
+  const found = clusterOf(current, stackFolder(project, stack), all);
+  // A stack that imports its cluster from the same program may not know the agents.
+  const others = current.agents.length === 0 ? [] : volumesOfOtherStacks(project, stack, current);
+  // Both stacks have a volume that has moved, until the old one is deployed.
+  const own = found.volumes?.filter(({ name }) => !others.some((one) => one.name === name)) ?? [];
+  return others.length === 0 ? found : { ...found, volumes: [...own, ...others] };
+}
+
+/** The volumes that the project's other stacks have deployed on a cluster that they import. */
+function volumesOfOtherStacks(project: string, own: string, cluster: ClusterOutput): DeployedVolume[] {
+  const isSame = ({ name, masters }: ClusterOutput) =>
+    name === cluster.name && masters.some(({ host }) => cluster.masters.some((one) => one.host === host));
+  return stackNames(project).flatMap((stack) => {
+    const folder = stackFolder(project, stack);
+    try {
+      if (stack === own || !declaredVolumes(readStack(folder), cluster.name).some((one) => one.stack))
+        return [];
+      const outputs = readOutputs(project, stack);
+      return (ownOutputs(outputs).some(isSame) && clusterOf(cluster, folder, outputs).volumes) || [];
+    } catch (error) {
+      progress(`the volumes of the stack ${stack} are left out: ${(error as Error).message.split("\n")[0]}`);
+      return [];
+    }
+  });
 }
 
 /**

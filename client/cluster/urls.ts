@@ -1,6 +1,5 @@
 import { givenUrl } from "../terminal/cluster-url";
 import type { ClusterOutput } from "./outputs/cluster-outputs";
-import type { PortState } from "./published-ports";
 
 /** A route of a task. */
 export interface KnownRoute {
@@ -9,21 +8,6 @@ export interface KnownRoute {
   readonly hasCertificate: boolean;
   /** The task that serves it in place of the routers. */
   readonly proxy?: string;
-}
-
-/** The sites of the tasks that have port 80 or 443 themselves. If no host name is known, the cluster's address stands for them. */
-export function proxySites(
-  ports: readonly Omit<PortState, "taskPort" | "copies">[],
-): (KnownRoute & { proxy: string; cidrs: readonly string[] })[] {
-  const web = [80, 443].flatMap((number) =>
-    ports.filter(({ port, protocol }) => port === number && protocol === "tcp"),
-  );
-  const hasNames = web.some(({ hosts }) => hosts !== undefined);
-  const sites = web.flatMap(({ port, task, cidrs, hosts = hasNames || port === 443 ? [] : ["*"] }) =>
-    hosts.map((route) => ({ route, hasCertificate: port === 443, proxy: task, cidrs })),
-  );
-  // HTTPS comes last, and wins.
-  return [...new Map(sites.map((site) => [site.route, site])).values()];
 }
 
 /**

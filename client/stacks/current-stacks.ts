@@ -47,23 +47,33 @@ export function synthesizeFor(folder: string | undefined, options: SynthOptions)
 /** Files that may be part of a program. */
 const SOURCE = /^cdktf\.json$|\.(?:[cm]?[jt]s|py|go|java|cs)$/;
 
-const RENAMED = "the project's folder was renamed";
+const UNUSABLE = {
+  missing: "this folder has no synthesized stacks yet",
+  renamed: "the project's folder was renamed",
+  incomplete: "the last synth is incomplete",
+};
 
 /** Why the stacks of a project cannot be used; undefined if they can. */
 export function whyUnusable(project: string): string | undefined {
+  const fault = faultOf(project);
+  return fault && UNUSABLE[fault];
+}
+
+function faultOf(project: string): keyof typeof UNUSABLE | undefined {
   const names = stackNames(project);
-  if (names.length === 0) return "this folder has no synthesized stacks yet";
+  if (names.length === 0) return "missing";
   try {
     const templates = names.map((name) => readStack(stackFolder(project, name)));
-    return templates.some((one) => movedState(project, backendOf(one))) ? RENAMED : undefined;
+    return templates.some((one) => movedState(project, backendOf(one))) ? "renamed" : undefined;
   } catch {
-    return "the last synth is incomplete";
+    return "incomplete";
   }
 }
 
 /** @throws Error if the stacks would lead Terraform to an empty state in the project's former folder */
 export function refuseRenamed(project: string): void {
-  if (whyUnusable(project) === RENAMED) throw new Error(`${RENAMED}; run this once without --skip-synth`);
+  if (faultOf(project) === "renamed")
+    throw new Error(`${UNUSABLE.renamed}; run this once without --skip-synth`);
 }
 
 /** Whether a source file in the project's folder, or one level below it, is newer than the last synth. */

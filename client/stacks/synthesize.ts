@@ -82,21 +82,21 @@ function acceptStacks(project: string): string[] {
   const names = stacks.map(({ name }) => name);
   followMovedStates(project, names);
   setOtherStacksAside(project, names);
-  const notes = stacks
-    .flatMap(({ annotations }) => annotations)
-    .map(
-      ({ level, constructPath, message }) =>
-        `${level.replace(/.*\//, "").toUpperCase()} [${constructPath}]: ${message}`,
-    );
-  const errors = notes.filter((note) => note.startsWith("ERROR "));
+  const notes = stacks.flatMap(({ annotations }) => annotations);
+  const lineOf = ({ level, constructPath, message }: (typeof notes)[number]): string =>
+    `${level.replace(/.*\//, "").toUpperCase()} [${constructPath}]: ${message}`;
+  const errors = notes.filter(({ level }) => level === "@cdktf/error").map(lineOf);
   if (errors.length > 0) throw new Error(`the synth has failed:\n${errors.join("\n")}`);
-  return notes;
+  return notes.map(lineOf);
 }
+
+/** A pattern for the paths of libraries. Ours is outside `node_modules` if a project links to it. */
+const LIBRARIES = `/node_modules/|${path.join(__dirname, "../../lib/").replace(/\W/g, "\\$&")}`;
 
 /** Node's account of where a library has thrown an error, its stack frames outside the program, and cdktf's advice to skip validations. */
 const TRACES = [
-  /^\S*\/node_modules\/.*:\d+\n.*\n *\^+\n+/gm,
-  /^ +at .*(?:\/node_modules\/|\(?node:|\(<anonymous>\)).*\n/gm,
+  new RegExp(String.raw`^\S*(?:${LIBRARIES}).*:\d+\n.*\n *\^+\n+`, "gm"),
+  new RegExp(String.raw`^ +at .*(?:${LIBRARIES}|\(?node:|\(<anonymous>\)).*\n`, "gm"),
   /^If you wish to ignore these validations.*\n/gm,
   /\n*^Node\.js v[\d.]+$/gm,
 ];

@@ -1,6 +1,7 @@
 import { type Step, STEP_VARIABLE, stepEnvironment, stepIn } from "../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
 import type { OutlinedService } from "../../lib/compose/service-outline";
+import { labelledBlocks } from "../../lib/contracts/blocks";
 import { METADATA_KEY, type ResourceMetadata } from "../../lib/contracts/resource-metadata";
 import type * as format from "../../lib/contracts/summary-format";
 
@@ -45,7 +46,7 @@ export interface TemplateResource {
 /** All resources of the given types. */
 export function resourcesOf({ resource = {} }: Template, ...types: string[]): TemplateResource[] {
   return types.flatMap((type) =>
-    Object.entries(resource[type] ?? {}).map(([id, args]) => ({ type, id, address: `${type}.${id}`, args })),
+    labelledBlocks(resource[type]).map(([id, args]) => ({ type, id, address: `${type}.${id}`, args })),
   );
 }
 

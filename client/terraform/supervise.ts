@@ -10,7 +10,7 @@ import { readStackOrNothing } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { ignoreClosedOutput, print, progress } from "../terminal/print";
 import { exactSecrets, refuseChangedSecrets } from "./exact-secrets";
-import { awaitStopped, interruptOnAbort } from "./interrupted-terraform";
+import { awaitStopped, interruptOnAbort, survivingOurEnd } from "./interrupted-terraform";
 import { SafeStop } from "./safe-stop";
 import { agentEnvironment, type AgentOptions } from "./stack-agent";
 import { interruptedDestroy, recordDestroy } from "./unfinished-destroy";
@@ -18,8 +18,14 @@ import { interruptedDestroy, recordDestroy } from "./unfinished-destroy";
 /**
  * Runs Terraform for cdktf, in the stack's folder. cdktf exits right after Ctrl-C, and closes the pseudo-terminal or the pipes
  * that it gave Terraform. Either would kill Terraform before it has written its state, so this process stands between them.
+ *
+ * @param explain gives the last lines after a script on a machine has failed, for the stack's folder and all that Terraform has printed
  */
-export async function supervise(program: string, args: readonly string[]): Promise<void> {
+export async function supervise(
+  program: string,
+  args: readonly string[],
+  explain: (folder: string, printed: string) => string,
+): Promise<void> {
   const folder = process.cwd();
   const stack = path.basename(folder);
   const [cdktf, destroys] = [process.ppid, args[0] === "destroy"];
@@ -46,11 +52,13 @@ export async function supervise(program: string, args: readonly string[]): Promi
   if (stop.signal.aborted || agent === undefined) return void (process.exitCode = stop.exitCode ?? 1);
 
   // A write to a closed terminal only fails, but one to a closed pipe would end Terraform.
-  const outputs = [1, 2].map((descriptor) => (isatty(descriptor) ? "inherit" : "pipe"));
+  const outputs = [1, 2].map((descriptor) => (isatty(descriptor) && !changes ? "inherit" : "pipe"));
   const env = { ...process.env, ...agent, CDKTF_MESOS_SUPERVISED: "yes" };
-  const child = spawn(program, args, { env, stdio: ["inherit", ...outputs], detached: true });
-  child.stdout?.on("data", (data: Buffer) => process.stdout.write(data));
-  child.stderr?.on("data", (data: Buffer) => process.stderr.write(data));
+  const [file, words] = changes && isatty(1) ? inOnePipe(program, args) : [program, args];
+  const child = spawn(file, words, { env, stdio: ["inherit", ...outputs], detached: true });
+  const chunks: Buffer[] = [];
+  child.stdout?.on("data", (data: Buffer) => (chunks.push(data), process.stdout.write(data)));
+  child.stderr?.on("data", (data: Buffer) => (chunks.push(data), process.stderr.write(data)));
   interruptOnAbort(child, folder, stop.signal);
   stop.signal.addEventListener("abort", () => {
     if (changes) tell(`${stack}: Terraform ends its running steps in the background, and writes its state`);
@@ -59,13 +67,23 @@ export async function supervise(program: string, args: readonly string[]): Promi
   const [code] = (await once(child, "close")) as [number | null];
   endRecord?.();
   process.exitCode = stop.exitCode ?? code ?? 1;
-  if (code !== 0 && !stop.signal.aborted && isatty(1)) pushOutputThrough();
+  if (code !== 0 && !stop.signal.aborted) {
+    const printed = Buffer.concat(chunks).toString();
+    if (printed.includes("remote-exec provisioner error"))
+      attempt(() => print(`\n${explain(folder, printed)}`));
+    if (isatty(1)) pushOutputThrough();
+  }
   if (!stop.signal.aborted || !changes) return;
   tell(
     fs.existsSync("errored.tfstate")
       ? `${stack}: Terraform could not save its state; run the same command again, which prints how to save it`
       : `${stack}: Terraform has stopped; to continue, run the same command again`,
   );
+}
+
+/** With two pipes, an error could overtake the end of a long plan. */
+function inOnePipe(program: string, args: readonly string[]): [string, string[]] {
+  return survivingOurEnd("bash", ["--norc", "-c", 'exec "$@" 2>&1', "terraform", program, ...args]);
 }
 
 /** @throws Error if a key cannot be unlocked, or Terraform would change a secret */

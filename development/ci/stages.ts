@@ -14,6 +14,7 @@ const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | g
 const THOROUGH = [
   "agent/feed/histories.program.ts",
   "hostile/many-inputs.program.ts",
+  "hostile/tokens.program.ts",
   "launcher/jobs/calendar.program.ts",
   "launcher/simulation/application-update.program.ts",
   "launcher/simulation/crashing-update.program.ts",
@@ -197,7 +198,7 @@ export const STAGES: readonly Stage[] = [
         commands: [
           npm("build -- --python --source-code"),
           `${NEWEST_JQ} ${npm("test:package new examples compose cdktn")}`,
-          `${NEWEST_JQ} ${npm("test:package git")}`,
+          `${NEWEST_JQ} ${npm("test:package template git")}`,
           `${NEWEST_JQ} ${npm("test:package python")}`,
         ],
       },

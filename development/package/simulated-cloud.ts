@@ -5,7 +5,7 @@ import { commandsBelow } from "./documented";
 import { readPage, runCommands } from "./project";
 
 /** Environment variables that keep a trial off the network, and its output free of colours. */
-const QUIET = { CHECKPOINT_DISABLE: "1", DISABLE_VERSION_CHECK: "1", FORCE_COLOR: "0" };
+export const QUIET = ["CHECKPOINT_DISABLE=1", "DISABLE_VERSION_CHECK=1", "FORCE_COLOR=0"];
 
 /** A program that can be deployed without real machines, because it declares only a network. */
 export function networkProgram(): string {
@@ -49,7 +49,7 @@ export function tryProvider(project: string): number {
   const first = cloudAfter(project, "cdktf-mesos", "deploy");
   if (first.length === 0) throw new Error("the first deploy created nothing");
   runCommands(project, commandsBelow("The cdktf command", readPage("docs/install.md")));
-  const second = cloudAfter(project, "cdktf", "deploy", "--skip-provider-lock");
+  const second = cloudAfter(project, "cdktf", "deploy");
   if (JSON.stringify(second) !== JSON.stringify(first))
     throw new Error("the second deploy changed something");
   const left = cloudAfter(project, "cdktf-mesos", "destroy");
@@ -58,18 +58,12 @@ export function tryProvider(project: string): number {
 }
 
 /** Deploys or destroys the stack, and returns what the simulated cloud holds then. */
-function cloudAfter(
-  project: string,
-  program: string,
-  verb: "deploy" | "destroy",
-  ...options: string[]
-): unknown[] {
-  withProvider(project, "npx", "--no-install", program, verb, "payments", "--auto-approve", ...options);
+function cloudAfter(project: string, program: string, verb: "deploy" | "destroy"): unknown[] {
+  withProvider(project, "npx", "--no-install", program, verb, "payments", "--auto-approve");
   return JSON.parse(readFileSync(join(project, ".cdktf-mesos-tools/cloud.json"), "utf8")) as unknown[];
 }
 
 function withProvider(project: string, ...program: string[]): string {
-  const settings = Object.entries(QUIET).map(([name, value]) => `${name}=${value}`);
   const tools = ["npx", "--no-install", "cdktf-mesos-tools", "provider", "--", ...program];
-  return command(project, "env", ...settings, ...tools);
+  return command(project, "env", ...QUIET, ...tools);
 }

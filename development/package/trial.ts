@@ -7,6 +7,7 @@ import { tryGit } from "./try-git";
 import { tryNew } from "./try-new";
 import { tryPacked } from "./try-packed";
 import { tryPython } from "./try-python";
+import { tryTemplate } from "./try-template";
 
 type Trials = Readonly<Record<string, (project: string) => void>>;
 
@@ -19,7 +20,7 @@ const INSTALLED: Trials = {
 };
 
 /** Each of these begins in an empty folder. */
-const OTHERS: Trials = { new: tryNew, git: tryGit, python: tryPython };
+const OTHERS: Trials = { new: tryNew, template: tryTemplate, git: tryGit, python: tryPython };
 
 /** Runs the trials that are named, or all, with what `npm run build -- --python` wrote to `dist/`. */
 function runTrials(names: readonly string[]): void {

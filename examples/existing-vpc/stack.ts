@@ -5,7 +5,7 @@ import { SecurityGroup } from "@cdktf/provider-aws/lib/security-group";
 import { SqsQueue } from "@cdktf/provider-aws/lib/sqs-queue";
 import { SqsQueueRedrivePolicy } from "@cdktf/provider-aws/lib/sqs-queue-redrive-policy";
 import { VpcEndpoint } from "@cdktf/provider-aws/lib/vpc-endpoint";
-import { TerraformOutput, TerraformStack } from "cdktf";
+import { TerraformStack } from "cdktf";
 import { LoadBalancer, MesosCluster, MesosTask, Network, TaskRole, TaskSecret } from "cdktf-mesos";
 import type { Construct } from "constructs";
 
@@ -29,7 +29,7 @@ export class PaymentsStack extends TerraformStack {
       region: REGION,
       defaultTags: [{ tags: { team: "payments" } }],
     });
-    const { database, databaseGroup, queue, redrive, endpoint } = ownResources(this, provider);
+    const { database, queue, redrive, endpoint } = ownResources(this, provider);
 
     const cluster = new MesosCluster(this, "Mesos", {
       clusterName: "payments",
@@ -39,40 +39,35 @@ export class PaymentsStack extends TerraformStack {
       ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
       adminCidrs: ["203.0.113.7/32"],
       router: { cidrs: [] },
-      outbound: [{ port: 5432, securityGroupId: databaseGroup.id }],
       // A new endpoint cuts connections to S3, so it comes before the machines download anything.
       dependsOn: [endpoint],
     });
     cluster.addScalingGroup("Burst", { agentType: "m7i.large", minCount: 1, maxCount: 3, rootDiskGiB: 60 });
 
-    const actions = ["sqs:SendMessage", "sqs:ReceiveMessage", "sqs:DeleteMessage"];
+    const role = new TaskRole(this, "ApiRole", { cluster });
+    role.grantSendMessages(queue);
+    role.grantConsumeMessages(queue);
     const { secretArn } = database.masterUserSecret.get(0);
-    new MesosTask(this, "Api", {
+    const api = new MesosTask(this, "Api", {
       cluster,
       taskName: "api",
       image: "registry.example.com/payments/api:1.0",
       routes: [{ port: 3000, healthPath: "/health" }],
-      role: new TaskRole(this, "ApiRole", { cluster, statements: [{ actions, resources: [queue.arn] }] }),
+      role,
       environment: { QUEUE_URL: queue.url, PGHOST: database.address, PGUSER: "payments" },
       secrets: { PGPASSWORD: TaskSecret.fromSecretsManager(secretArn, { field: "password" }) },
       // The task uses no value of this policy, so Terraform would not wait for it.
       dependsOn: [redrive],
     });
+    api.allowTo(database);
 
-    const balancer = new LoadBalancer(this, "Balancer", {
-      cluster,
-      internetFacing: false,
-      port: 80,
-      cidrs: [VPC.vpcCidr],
-    });
-    new TerraformOutput(this, "dns_name", { value: balancer.dnsName });
+    new LoadBalancer(this, "Balancer", { cluster, internetFacing: false, port: 80, cidrs: [VPC.vpcCidr] });
   }
 }
 
 /** The part of the stack that has nothing to do with Mesos. */
 function ownResources(scope: Construct, provider: AwsProvider) {
   const { vpcId, publicSubnetIds: subnetIds, publicRouteTableIds: routeTableIds } = VPC;
-  const databaseGroup = new SecurityGroup(scope, "DatabaseGroup", { provider, vpcId });
   const database = new DbInstance(scope, "Database", {
     provider,
     engine: "postgres",
@@ -83,7 +78,7 @@ function ownResources(scope: Construct, provider: AwsProvider) {
     username: "payments",
     manageMasterUserPassword: true,
     dbSubnetGroupName: new DbSubnetGroup(scope, "DatabaseSubnets", { provider, subnetIds }).name,
-    vpcSecurityGroupIds: [databaseGroup.id],
+    vpcSecurityGroupIds: [new SecurityGroup(scope, "DatabaseGroup", { provider, vpcId }).id],
     finalSnapshotIdentifier: "payments-final",
   });
   const queue = new SqsQueue(scope, "Queue", { provider });
@@ -95,5 +90,5 @@ function ownResources(scope: Construct, provider: AwsProvider) {
   });
   const serviceName = `com.amazonaws.${REGION}.s3`;
   const endpoint = new VpcEndpoint(scope, "S3", { provider, vpcId, serviceName, routeTableIds });
-  return { database, databaseGroup, queue, redrive, endpoint };
+  return { database, queue, redrive, endpoint };
 }

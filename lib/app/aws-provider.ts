@@ -1,7 +1,7 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { type IAspect, TerraformResource, type TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
-import { hasAwsResources } from "./live-cluster-rules/deployed-settings";
+import { hasAwsResources } from "./state/aws-resources";
 import type { Variables } from "./variables/variables";
 
 /**

@@ -8,7 +8,6 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources, defaultSettings, type Settings } from "./settings/settings";
-import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
 import { hostsKey, keepData } from "./live-cluster-rules/kept-data";
 import { recordSettings } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
@@ -65,9 +64,8 @@ export class HostsStack extends TerraformStack {
     prepareMonitoring(cluster, settings);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);
-    const live = readSettingsRecord(state.selectedFile(this));
-    const record = recordSettings(this, settings, live);
-    keepData(record, settings, [hostsKey(true)], live);
+    const record = recordSettings(this, settings);
+    keepData(record, settings, [hostsKey(true)]);
     checkPrivateKeyFirst(this, variables, record);
   }
 

@@ -10,12 +10,11 @@ import { FlowLogs } from "../network/flow-logs";
 import type { INetwork } from "../network/i-network";
 import { Network } from "../network/network";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
-import { ownProps } from "../private/unknown-properties";
+import { ownProps } from "../private/checked-props";
 import { addShopVolumes } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources, defaultSettings, type Settings } from "./settings/settings";
 import { addAwsProvider } from "./aws-provider";
-import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
 import { groupsKey, hostsKey, keepData } from "./live-cluster-rules/kept-data";
 import { recordWithNetwork, recordWithoutNetwork } from "./live-cluster-rules/kept-network";
 import { keepRegion, keepSshUser } from "./live-cluster-rules/settings-check";
@@ -69,12 +68,11 @@ export class MesosStack extends TerraformStack {
     const urls = this.#openShop(cluster, settings, variables.shopCidrs);
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
 
-    const live = readSettingsRecord(state.selectedFile(this));
     const record =
       network === undefined
-        ? recordWithoutNetwork(this, settings, live)
-        : recordWithNetwork(this, settings, live, cluster, network);
-    keepData(record, settings, [groupsKey(this, groups), hostsKey(false)], live);
+        ? recordWithoutNetwork(this, settings)
+        : recordWithNetwork(this, settings, cluster, network);
+    keepData(record, settings, [groupsKey(this, groups), hostsKey(false)]);
     keepRegion(record);
     keepSshUser(record, settings.machineSystem);
     refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables, record));

@@ -1,6 +1,6 @@
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import { Volume } from "../mesos/cluster/imported/imported-volume";
+import { Volume } from "../mesos/cluster/volume";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";

@@ -1,22 +1,21 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { Aspects, TerraformStack } from "cdktf";
+import { Aspects, Fn, TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { FOR_SCRIPTS } from "../contracts/terraform-names";
 import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
 import { masterResourcesOf } from "../mesos/cluster/common/agent-size";
-import { Volume } from "../mesos/cluster/imported/imported-volume";
+import { Volume } from "../mesos/cluster/volume";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { hasOwnLogin, type MesosHost } from "../mesos/ssh/mesos-host";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { keepValue } from "../private/kept-value";
 import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
-import { ownProps } from "../private/unknown-properties";
+import { ownProps } from "../private/checked-props";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources, type Settings, volumeMachine } from "./settings/settings";
 import { AwsProviderIfNeeded } from "./aws-provider";
-import { readSettingsRecord } from "./live-cluster-rules/deployed-settings";
 import { historySizeKey, keepData } from "./live-cluster-rules/kept-data";
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
@@ -30,6 +29,7 @@ import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
+import { UrlsOutput } from "../mesos/workloads/deployment/urls";
 
 /** The stack `sock-shop`: the services, on the cluster that the stack `mesos` creates. */
 export class SockShopStack extends TerraformStack {
@@ -66,11 +66,12 @@ export class SockShopStack extends TerraformStack {
       protection: protectionOf(settings),
     });
     this.#addShop(cluster, settings, variables);
+    UrlsOutput.of(this).add(() => [Token.asString(Fn.try([mesos.get("shop_urls[0]"), ""]))]);
 
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = compareWithCluster(this, settings, deployed);
     keepValue(record, "workspace", state.workspaceOf("mesos"), otherWorkspace);
-    keepData(record, settings, [historySizeKey(settings)], readSettingsRecord(state.selectedFile(this)));
+    keepData(record, settings, [historySizeKey(settings)]);
     requireMonitoring(record, settings, deployed);
     checkPrivateKeyFirst(this, { privateKeyFile: variables.privateKeyFile }, record);
   }

@@ -60,13 +60,17 @@ function quotedKey(path?: string): string {
 
 /** Command that opens a shell on the first master, through the bastion if there is one. */
 function sshLineThrough(bastion: JumpHost | undefined, cluster: Machines, sshPort: number): string {
-  const lineTo = ({ host, port = sshPort, user = cluster.sshUser, privateKeyFile }: Partial<JumpHost> = {}) =>
-    `ssh -i ${quotedKey(privateKeyFile)} -p ${port} ${user}@${host}`;
-  const line = lineTo(cluster.masters[0]);
-  if (bastion === undefined) return line;
+  const loginTo = ({
+    host,
+    port = sshPort,
+    user = cluster.sshUser,
+    privateKeyFile,
+  }: Partial<JumpHost> = {}) => `-i ${quotedKey(privateKeyFile)} -p ${port} ${user}@${host}`;
+  const login = loginTo(cluster.masters[0]);
+  if (bastion === undefined) return `ssh ${login}`;
   // ProxyJump would not use the key for the bastion.
-  const proxy = `'\${replace("${lineTo(bastion)} -W %h:%p", "'", "'\\\\''")}'`;
-  return line.replace(/^ssh /, () => `ssh -o ProxyCommand=${proxy} `);
+  const proxy = `'\${replace("ssh ${loginTo(bastion)} -W %h:%p", "'", "'\\\\''")}'`;
+  return `ssh -o ProxyCommand=${proxy} ${login}`;
 }
 
 /** `export` lines for `eval`, with the variable names that the guide uses. */

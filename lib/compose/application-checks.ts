@@ -8,7 +8,6 @@ import { validateProtection } from "../mesos/workloads/task-properties/protectio
 import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
 import { validateDataFolders } from "../mesos/workloads/task-properties/task-volume";
 import { type PropertyKinds, validateKind, validateKinds } from "../private/property-kinds";
-import { refuseUnknownProperties } from "../private/unknown-properties";
 import { isProjectFolder } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
@@ -16,6 +15,7 @@ import type { ReadProject } from "./reading/project";
 import { entriesOf, find, membersOf } from "./reading/tree";
 import { validateKnown, validateKnownList } from "../private/value-checks";
 import { statsOf } from "../private/file-kind";
+import { deployedIdOf } from "../private/construct-paths";
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {
   dependsOn: "objects",
@@ -63,7 +63,10 @@ const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
  */
 export function applicationNameOf(scope: Construct, props: ComposeApplicationProps): string {
   const applicationName =
-    props.applicationName ?? scope.node.id.replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-").toLowerCase();
+    props.applicationName ??
+    deployedIdOf(scope)
+      .replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-")
+      .toLowerCase();
   if (!NAME.test(applicationName)) {
     throw new ValidationError(
       scope,
@@ -73,10 +76,9 @@ export function applicationNameOf(scope: Construct, props: ComposeApplicationPro
   return applicationName;
 }
 
-/** @throws ValidationError if a property is unknown, or of the wrong kind */
+/** @throws ValidationError if a property is of the wrong kind */
 export function validateProps(scope: Construct, props: ComposeApplicationProps): void {
   validateKinds(scope, props, { required: { cluster: "object" }, optional: PROPS });
-  refuseUnknownProperties(scope, "ComposeApplicationProps", props);
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
   if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validatePortCidrs(scope, props);
@@ -94,6 +96,8 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
     validateKind(scope, name, options, { kind: "object", isRequired: true });
     for (const [key, kind] of OPTIONS)
       validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
+    for (const key of ["ignoreKeys", "plainVariables"] as const)
+      for (const text of options[key] ?? []) validateKnown(scope, `${name}.${key}`, text);
     if (options.replicas === 0)
       throw new ValidationError(
         scope,

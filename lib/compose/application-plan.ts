@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import type { Construct } from "constructs";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { Volumes } from "../mesos/workloads/volumes/volumes";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { originalProject } from "../mesos/workloads/images/image-plan";
 import { otherKeyFiles } from "../mesos/ssh/host-logins";
@@ -127,11 +128,10 @@ function fromCluster({
   protection,
   volume,
 }: ComposeApplicationProps): Pick<PlanOptions, "keyFiles" | "isProtected" | "volume"> {
-  const { ssh } = Launcher.of(cluster);
+  const [{ ssh }, volumes] = [Launcher.of(cluster), Volumes.of(cluster)];
   return {
     keyFiles: [ssh.privateKeyFile, ...otherKeyFiles(ssh)],
     isProtected: (protection ?? cluster._launcher.protection) === Protection.ENFORCE,
-    volume:
-      volume ?? (cluster instanceof MesosCluster || cluster instanceof HostCluster ? "cluster" : "none"),
+    volume: volume ?? (volumes === undefined ? "none" : volumes.isImported ? "imported" : "cluster"),
   };
 }

@@ -5,6 +5,7 @@ import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { checkedProps } from "../private/checked-props";
 import { plural } from "../contracts/plural";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
@@ -15,6 +16,8 @@ import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level } from "./reading/findings";
 import { OutlineComment } from "./service-outline";
+import { byProminence, firstUrl } from "../mesos/workloads/deployment/urls";
+import { keepApplicationName, keepPath } from "../private/rename-guard";
 
 /**
  * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
@@ -28,21 +31,36 @@ export class ComposeApplication extends Construct {
   /** The volume with its data, for a `VolumeBackup`; none if it keeps no data. */
   public readonly volume?: IVolume;
   private readonly services: Declaration["services"];
+  private readonly launcher: Launcher;
 
   /** @throws ValidationError with all that is refused in the files, each with its line, its reason and what to write instead */
   constructor(scope: Construct, id: string, props: ComposeApplicationProps) {
     super(scope, id);
+    props = checkedProps(this, "ComposeApplicationProps", props);
     const plan = applicationPlan(this, props);
     const { volume, services } = declareApplication(this, props, plan);
     hideValues(this, plan);
     report(this, plan);
     warnOfUnusedKeys(this, props, plan);
     keepLiveData(this, props, plan, volume);
+    keepIdentity(this, props, plan);
     new OutlineComment(this, plan.outline);
     plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;
     this.services = services;
+    this.launcher = Launcher.of(props.cluster);
+  }
+
+  /**
+   * URL of the application's home page, as `url` of a task: that of the route with the shortest path, and among those with the fewest dots
+   * in its host name. To choose another service, use `task(name).url`.
+   *
+   * @throws ValidationError if no service has a route or publishes port 80
+   */
+  public get url(): string {
+    const sites = [...this.services.values()].flatMap((one) => (one instanceof MesosTask ? one._sites : []));
+    return firstUrl(this, byProminence(sites), () => this.launcher.entrance());
   }
 
   /**
@@ -95,6 +113,22 @@ function keepLiveData(
       application: plan.applicationName,
       abandoned,
     });
+}
+
+/** At another path, its services keep running. But its jobs would run again, and a new record of its variables could not miss one. */
+function keepIdentity(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
+  const { applicationName: name, services, variables } = plan;
+  const members = services
+    .map(({ service }) => service.name)
+    .sort()
+    .join(" ");
+  const isNamedById = props.applicationName === undefined;
+  if (isNamedById) keepApplicationName(scope, [`services ${members}`], name);
+  const lacksValue = [...variables.values()].some(
+    ({ state, isOptional }) => state === "missing" && !isOptional,
+  );
+  const needsPath = lacksValue || services.some(({ isJob }) => isJob);
+  keepPath(scope, [`application ${name}`, ...(isNamedById ? [`application of ${members}`] : [])], needsPath);
 }
 
 /** The warnings of tasks quote their properties, and the manifest keeps them. */

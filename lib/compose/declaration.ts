@@ -69,7 +69,7 @@ export function declareApplication(
       attempt(planned.service, () => declareUploads(scope, planned, volume));
   updateAsWhole(scope, launcher, plan);
 
-  const secretFiles = new SecretFiles(scope, "Secret files");
+  const secretFiles = new SecretFiles(scope, "Secret files", cluster.clusterName);
   const services = plan.services.flatMap((planned) => {
     const { service, isJob, image } = planned;
     // Others may have data in their containers.

@@ -1,40 +1,44 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { nameOf } from "../mesos/ssh/mesos-host";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 import type { IVolume, VolumeProps } from "../mesos/workloads/volumes/volume";
-import { VOLUME_GIB } from "../mesos/workloads/volumes/volumes";
+import type { VolumeAgent } from "../mesos/workloads/volumes/volume-agent";
+import { VOLUME_GIB, Volumes } from "../mesos/workloads/volumes/volumes";
 import type { ComposeApplicationProps } from "./compose-application-props";
 
 /**
  * The volume of an application: the given one, or else a new one if it keeps data.
  *
- * @throws ValidationError if `volumeHost` is no agent, or the cluster belongs to another stack
+ * @throws ValidationError if `volumeHost` is no agent, or the cluster's agents are unknown
  */
 export function volumeOf(
   scope: Construct,
   { cluster, volume, volumeHost }: ComposeApplicationProps,
   { applicationName, keepsData }: { readonly applicationName: string; readonly keepsData: boolean },
 ): IVolume | undefined {
+  const volumes = Volumes.of(cluster);
   if (volume !== undefined && volumeHost !== undefined)
     throw refusal(
       scope,
       "be left out with 'volume', which has its own agent",
       volumeHost,
-      `; set ${cluster instanceof HostCluster ? "'host'" : "'agent' or 'master'"} in the options of addVolume instead`,
+      `; set ${volumes?.agents.isOnAws === false ? "'host'" : "'agent' or 'master'"} in the options of addVolume instead`,
     );
   if (volume !== undefined || !keepsData) return volume;
   const name = `${applicationName}-data`;
-  if (cluster instanceof MesosCluster)
-    return cluster.addVolume(name, { sizeGiB: VOLUME_GIB, ...machineOf(scope, volumeHost) });
-  if (cluster instanceof HostCluster)
-    return cluster.addVolume(name, { host: hostOf(scope, cluster, volumeHost) });
-  throw new ValidationError(
-    scope,
-    `'volume' must be given for a cluster of another stack, got nothing; add the volume "${name}" there, and pass Volume.fromId(…)`,
-  );
+  if (volumes === undefined)
+    throw new ValidationError(
+      scope,
+      "'volume' must be given for a cluster from fromAttributes, got nothing; import it with MesosCluster.fromCluster or fromProject, " +
+        `or add the volume "${name}" in its own stack, and pass Volume.fromId(…)`,
+    );
+  const { isOnAws, all } = volumes.agents;
+  const options = isOnAws
+    ? { sizeGiB: VOLUME_GIB, ...machineOf(scope, volumeHost) }
+    : { host: hostOf(scope, all, volumeHost) };
+  Launcher.of(cluster).files.requireGate();
+  return volumes.add(name, options);
 }
 
 function machineOf(scope: Construct, volumeHost: string | undefined): VolumeProps {
@@ -52,11 +56,11 @@ function machineOf(scope: Construct, volumeHost: string | undefined): VolumeProp
 /** The first master always stays the first, so that default does not depend on the order of the agents. */
 function hostOf(
   scope: Construct,
-  { masters, agents }: HostCluster,
+  agents: readonly VolumeAgent[],
   volumeHost: string | undefined,
 ): string | undefined {
-  if (volumeHost === undefined) return agents.filter((one) => one === masters[0]).map(nameOf)[0];
-  const names = agents.map(nameOf);
+  if (volumeHost === undefined) return agents.find(({ master }) => master === 1)?.name;
+  const names = agents.map(({ name }) => name);
   if (names.includes(volumeHost)) return volumeHost;
   throw refusal(scope, `be one of the cluster's agents, like "${names.at(-1)}"`, volumeHost);
 }

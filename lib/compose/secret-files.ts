@@ -24,7 +24,12 @@ export class SecretFiles extends Construct {
   /** Relative to the stack's folder. */
   private readonly path: string;
 
-  constructor(scope: Construct, id: string) {
+  /** @param salt the same for all tasks. Otherwise a rename would change a hash, and those of a shared secret together would be a long one */
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly salt: string,
+  ) {
     super(scope, id);
     const stack = TerraformStack.of(this);
     this.path = `secrets/${stack.getLogicalId(this.node)}`;
@@ -39,7 +44,11 @@ export class SecretFiles extends Construct {
       taskName,
       (this.values.get(taskName) ?? new Map<string, SecretFile>()).set(file, { value, isLiteral }),
     );
-    return TaskSecret._fromFile(`${this.path}/${file}`, isLiteral ? value.toString() : undefined);
+    return TaskSecret._fromFile(
+      `${this.path}/${file}`,
+      isLiteral ? value.toString() : undefined,
+      sha256(value),
+    );
   }
 
   /**
@@ -49,9 +58,9 @@ export class SecretFiles extends Construct {
   public hashOf({ taskName, options: { secretsVersion } }: ComposeService): string | undefined {
     const values = [...(this.values.get(taskName) ?? [])]
       .filter(([, { isLiteral }]) => isLiteral || secretsVersion === undefined)
-      .map(([file, { value }]) => `${file} ${value.toString("base64")}`);
+      .map(([file, { value }]) => `${file.slice(taskName.length)} ${value.toString("base64")}`);
     if (values.length === 0) return undefined;
-    return shortHash(values.sort().join("\n"), `${this.node.path} ${taskName}`).slice(0, 5);
+    return shortHash(values.sort().join("\n"), this.salt).slice(0, 5);
   }
 
   private write(folder: string): void {

@@ -1,4 +1,5 @@
 /** Finds the data that services would no longer see after a deploy, and writes the error message. */
+import { parsed } from "./attempt";
 import { INSTEAD } from "./condition-marks";
 
 /** A folder in a volume. */
@@ -47,6 +48,7 @@ export interface ServiceData {
 export interface DataLoss extends Pick<ServiceData, "task" | "application" | "isTask" | "isJob"> {
   /** The service before the deploy. The inherited members describe it afterwards. */
   readonly formerTask: string;
+  readonly formerApplication?: string;
   /** Empty for the unknown paths of an image's `VOLUME`. */
   readonly path: string;
   /** Absent if the data is in the container. */
@@ -61,21 +63,39 @@ export interface DataLoss extends Pick<ServiceData, "task" | "application" | "is
   readonly entry?: readonly [key: string, folder: string];
 }
 
-/** Key of the list of services in the input of its resource. */
+/** Key of the list of services, in the input of the record and in the trigger of its memory. */
 export const RECORD_KEY = "compose_data";
 
-/** A list in the input of a resource; empty for any other resource. `removed` has the services of earlier deploys. */
+/** A list in the input of a resource; empty for any other resource. Only records of earlier formats have `removed`. */
 export function recordedServices(input: unknown, list: "services" | "removed" = "services"): ServiceData[] {
   const text = (input as Record<string, unknown> | null | undefined)?.[RECORD_KEY];
-  return typeof text === "string"
-    ? ((JSON.parse(text) as Partial<Record<string, ServiceData[]>>)[list] ?? [])
-    : [];
+  return (typeof text === "string" && parsed<Partial<Record<string, ServiceData[]>>>(text)?.[list]) || [];
+}
+
+/**
+ * The last entry of each service with data that was ever deployed.
+ *
+ * @param input that of the deployed record
+ * @param memory the trigger of the deployed memory
+ */
+export function knownServices(input: unknown, memory?: unknown): ServiceData[] {
+  const all = [
+    ...recordedServices(memory),
+    ...recordedServices(input, "removed"),
+    ...recordedServices(input),
+  ];
+  const latest = new Map(all.map((one) => [one.task, one]));
+  return [...latest.values()].filter(({ mounts, store }) => mounts.length > 0 || store !== undefined);
+}
+
+/** The file in the stack's folder through which a run of `check-data` passes those to the new memory. */
+export function memoryFile(record: string, id: string): string {
+  return `known-data/${record}/${id}.json`;
 }
 
 /** The value for `RECORD_KEY`: JSON in which Terraform finds no template, and no character to normalize. The order does not change it. */
-export function recordText(services: Iterable<ServiceData>, removed: Iterable<ServiceData>): string {
-  const sorted = (list: Iterable<ServiceData>) => [...list].sort((a, b) => (a.task < b.task ? -1 : 1));
-  return JSON.stringify({ services: sorted(services), removed: sorted(removed) }).replace(
+export function recordText(services: Iterable<ServiceData>): string {
+  return JSON.stringify({ services: [...services].sort((a, b) => (a.task < b.task ? -1 : 1)) }).replace(
     /[$%#]|[^ -~]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
@@ -85,12 +105,12 @@ export function recordText(services: Iterable<ServiceData>, removed: Iterable<Se
  * The losses to which the user has not agreed. A service that is only removed has none: its data waits for its return. But a new service
  * with a mount at the same path counts as its new name.
  *
- * @param removed the services that earlier deploys have removed
+ * @param known from `knownServices`, for a service that returns
  */
 export function dataLosses(
   before: readonly ServiceData[],
   after: readonly ServiceData[],
-  removed: readonly ServiceData[] = [],
+  known: readonly ServiceData[] = [],
 ): DataLoss[] {
   const added = after.filter(({ task }) => !before.some((old) => old.task === task));
   const losses = before.flatMap((old) => {
@@ -102,7 +122,7 @@ export function dataLosses(
       .flatMap((one) => lossesOf(old, one, before, after))
       .filter((loss) => loss.to !== undefined && !isContinued(loss));
   });
-  for (const old of removed) {
+  for (const old of known) {
     const now = added.find(({ task }) => task === old.task);
     if (now) losses.push(...lossesOf(old, now, before, after).filter((loss) => isWaiting(loss, before)));
   }
@@ -156,7 +176,14 @@ function lossesOf(
     const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
     const { task, application, isTask, isJob } = now;
-    const service = { task, formerTask: old.task, application, isTask, isJob };
+    const service = {
+      task,
+      formerTask: old.task,
+      formerApplication: old.application,
+      application,
+      isTask,
+      isJob,
+    };
     return [{ ...service, path, from, to, isOfImage, isUncertain, entry }];
   });
   // With a mount, the user has said where the container has its data.
@@ -264,7 +291,7 @@ function consentFor({ from, formerTask, path }: DataLoss): string {
   return from === undefined ? `${formerTask}:${path || "/"}` : nameOf(from);
 }
 
-/** The message that refuses a deploy with these losses. Terraform wraps all lines but the indented ones. */
+/** The message that refuses a deploy with these losses. */
 export function lossText(all: readonly DataLoss[]): string {
   // `move-data` refuses all other losses, so they must be settled first.
   const isMove = all.every(isMovable);
@@ -322,6 +349,8 @@ function lossLine(loss: DataLoss): string {
   if (isTask && isOfImage && to === undefined)
     return `${line} To keep the data, undo that change, or set keepImageVolumes to true.`;
   if (from === undefined) return `${line} To keep the data, give the path of each VOLUME a named volume.`;
+  if (!isTask && loss.formerApplication !== undefined && loss.formerApplication !== loss.application)
+    return `${line} To keep the data, undo that change, or set applicationName: "${loss.formerApplication}".`;
   if (to !== undefined && to.volume !== from.volume)
     return `${line} To keep the data, undo that change, or go on using the volume ${from.volume}.`;
   return `${line} To keep the data, undo that change.${task === formerTask ? "" : " Rename one service at a time."}`;

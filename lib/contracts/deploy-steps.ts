@@ -99,10 +99,16 @@ export interface VolumeRelease {
   readonly root: string;
   readonly resource: string;
   readonly folder: string;
-  /** `keep` or `delete`, as it was last deployed. */
+  /** `keep`, `delete`, or `discard` for a disk of which AWS makes no snapshot, as it was last deployed. */
   readonly fate: string;
   /** The volumes that the program keeps now. */
   readonly kept: readonly string[];
+  /** The volumes that other stacks of the program declare on the cluster, unless they ask to start empty. */
+  readonly successors?: readonly {
+    readonly name: string;
+    readonly stack: string;
+    readonly usesKeptData: boolean;
+  }[];
   /** On a host of your own: the agent refuses if another resource has the volume now. */
   readonly owner?: string;
   /** If so, a machine that does not answer must not keep its disk or stop a destroy. */

@@ -11,4 +11,6 @@ export const EXIT_CODES = {
   missingVolume: 83,
   /** `check-host`: the host cannot become a node, and has none of our scripts. */
   unfitHost: 84,
+  /** `volumes`: another stack has taken the volume over, so it was not released. */
+  takenVolume: 85,
 } as const;

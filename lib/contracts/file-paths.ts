@@ -3,7 +3,10 @@
 /** Path of the file that passes settings to all scripts on a node. */
 export const NODE_ENV_PATH = "/etc/cdktf-mesos/node.env";
 
-/** A unit on each master that runs nothing. Its `ExecStart` is `FOLDER/bin/run-task`, by which clients find the launcher in any format. */
+/** A file beside the launcher's unit, with the path of its folder. The property `directory` of the constructs moves that. */
+export const FOLDER_FILE = "mesos-launcher.folder";
+
+/** A unit that each master with a launcher has, in any format. It runs nothing, and leads clients of older formats to their refusal. */
 export const FOLDER_UNIT = "mesos-task@.service";
 
 /** Folder of the secrets in a project. Each has its own file, because Terraform 1.13 refuses a file that changes after it was read. */

@@ -1,9 +1,17 @@
-/** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets. */
+/** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets in clear text. */
 import type { Owner } from "./requests/deploys";
 import type { Scale } from "./scale-format";
 
 /** On a master, it has a file with a `HandOver` for each service and job, until a deploy installs that. */
 export const HAND_OVER_FOLDER = "/var/lib/cdktf-mesos/hand-over";
+
+/** After a failed replacement, the old master goes on, so the records that were saved on this computer become too old to trust. */
+export const SAVED_RECORDS_MS = 24 * 3600 * 1000;
+
+/** Their file, below the home folder. A new master keeps its address, and another cluster with the same name has another one. */
+export function savedRecordsFile(cluster: string, firstMaster: string): string {
+  return `.cdktf-mesos/hand-over/${cluster}-${firstMaster}.json`;
+}
 
 /** The records of one service or job. Apart from the pin and the runs, they hold only while its definition stays the same. */
 export interface HandOver {
@@ -16,6 +24,8 @@ export interface HandOver {
   readonly pausedAt?: number;
   /** Only present if a deploy has removed it, and it serves until one succeeds: the stack that has had it. */
   readonly outgoingFrom?: Owner;
+  /** The routes of such a service, which no deploy sends again. They are encrypted with the router's secret, in base64. */
+  readonly routes?: string;
   readonly service?: {
     /** By the names of their replicas. */
     readonly completions: Readonly<Record<string, Completion | undefined>>;

@@ -69,6 +69,8 @@ export interface VolumeOutput {
   readonly agent: string;
   /** Address for ssh. */
   readonly host: string;
+  /** The stack that declares it; absent if that one creates the cluster. */
+  readonly stack?: string;
   /** Tag `Name` of its machine; absent on a host of your own. */
   readonly machine?: string;
   /** Absent for a folder. `address` is that in Terraform, and `kept` whether AWS makes a snapshot before it deletes the disk. */

@@ -26,6 +26,8 @@ export interface Answer {
   readonly url?: string;
   /** The reason why there is no answer, as a clause. */
   readonly problem?: string;
+  /** Whether that problem holds for all requests to the registry, and may take their whole time. */
+  readonly isSilent?: boolean;
 }
 
 /** Code that yields requests, and gets their answers. */

@@ -19,6 +19,12 @@ export interface ResourceMetadata {
   readonly repeatsUploads?: readonly string[];
   /** It ends the update of an application. */
   readonly endsUpdate?: true;
+  /** It only checks or records other changes, so a summary leaves it out, and a partial deploy takes it along. */
+  readonly isGuard?: true;
+  /** It runs the step `check-data` when the hash of its cluster's record of data changes. */
+  readonly checksData?: true;
+  /** Its trigger has the services that earlier records of data have had. */
+  readonly remembersData?: true;
   /** Its destroy contacts machines. With `forget`, no resource has this. */
   readonly removes?: Removal;
   /** It gives the masters of this cluster a copy of its secret. */

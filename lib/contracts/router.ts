@@ -9,11 +9,22 @@ export const STATE_PATH = "/.well-known/cdktf-mesos/state";
 /** Header of each answer at `STATE_PATH`, with the id of the router's replicas. */
 export const REPLICAS_HEADER = "x-replicas";
 
+/** Header with the id of the router's configuration. It is missing while the router closes. */
+export const CONFIGURATION_HEADER = "x-configuration";
+
 /** Header that distinguishes a router's 404 from an application's. */
 export const NO_ROUTE_HEADER = "x-no-route";
 
 /** The monitoring and `status` warn this many days before a certificate expires. */
 export const CERTIFICATE_DAYS = 14;
+
+/** A name without a certificate, as `router-status` reports it. */
+export interface Uncertified {
+  readonly host: string;
+  readonly reason: string;
+  /** Undefined if the last order has failed. */
+  readonly awaits?: "routers" | "order";
+}
 
 /** A user with a password hash that the routers accept. A higher cost of bcrypt would stall HAProxy. */
 export const HTPASSWD_LINE =

@@ -6,7 +6,7 @@ export const STATE_COPY_FILE = "state-copy.json";
 /** Lets the steps of a plain apply find the state and its copy. */
 export interface StateCopySettings {
   readonly stack: string;
-  /** Absolute paths of the default workspace's state, and of the folder with the others. */
+  /** The default workspace's state, and the folder with the others, as the backend names them: absolute, or from the stack's folder. */
   readonly stateFile: string;
   readonly workspaces: string;
   /** Names of the clusters that the stack uses. */

@@ -1,5 +1,6 @@
 /** The events that a provisioner's step reports. Terraform passes on only lines of text, so each event is one. */
 import { attempt } from "./attempt";
+import { shellWord } from "./shell-word";
 
 /** The command `cdktf-mesos` sets this variable to get events as JSON. Without it, a step prints only their texts. */
 export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
@@ -45,6 +46,22 @@ export type StepFailure =
   | { readonly service: string; readonly reason: string; readonly details: readonly string[] }
   | { readonly job: string }
   | { readonly hasOldAgents: true };
+
+/**
+ * The commands that explain or fix the failure among a step's events, without the name of the program. There are none if the step has not
+ * reached a launcher, because neither would they.
+ *
+ * @param hasOldLogs whether the agents keep the output of replicas that have ended
+ */
+export function commandsAfter(events: readonly StepEvent[], hasOldLogs = true): string[] {
+  const failure = events.find((one) => one.failure !== undefined)?.failure;
+  if (failure === undefined) return [];
+  if ("hasOldAgents" in failure) return ["renew"];
+  const name = shellWord("service" in failure ? failure.service : failure.job);
+  // the last lines are now those of the previous version
+  const since = hasOldLogs && events.some(({ rollsBack }) => rollsBack) ? " --since 30m" : "";
+  return [`logs ${name}${since}`, `events ${name}`, "status"];
+}
 
 /** The output for an event, with its line break; empty if there is nothing to print. */
 export function eventOutput(event: StepEvent, asJson: boolean): string {

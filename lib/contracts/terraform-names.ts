@@ -10,6 +10,9 @@ export function isClusterOutput(name: string): boolean {
   return /^mesos_cluster_.+_[0-9a-f]{8}$/.test(name);
 }
 
+/** The output with the URLs of a stack's services. */
+export const URLS_OUTPUT = "mesos_urls";
+
 /** Prefix of the output that lists the volumes of a cluster. The cluster's name follows. */
 export const VOLUMES_OUTPUT = "mesos_volumes_";
 
@@ -21,6 +24,9 @@ export const VOLUME_SOURCES = "mesos_volume_sources";
 
 /** Variable with the name of the cluster that `cdktf-mesos add-masters` is taking from one master to three. */
 export const GROWING_CLUSTER = "mesos_growing_cluster";
+
+/** Variable that `replace` and `renew` set, whose plans may run while records of masters wait on this computer. */
+export const REPLACING = "mesos_replacing";
 
 /** Variable with the secrets of clusters, each of 64 hexadecimal digits. */
 export const SECRETS = "mesos_cluster_secrets";

@@ -1,5 +1,8 @@
 /** The description of an upload that a synth writes, and that the program in `machines/agent/uploads` reads at both ends. */
 
+import { existsSync, readFileSync, realpathSync } from "fs";
+import { join, resolve } from "path";
+
 /** The state of a path: `folder`, `link:TARGET`, `file:SIZE:SHA256`, or `program:SIZE:SHA256` for an executable file. */
 export type Content = string;
 
@@ -28,6 +31,8 @@ export interface UploadManifest {
   readonly name: string;
   /** Absolute path on this computer. */
   readonly source: string;
+  /** The path to it from the manifest's folder. `readManifest` prefers it, because the project may have moved since the synth. */
+  readonly relativeSource?: string;
   /** Folder of the volume on its agent. */
   readonly folder: string;
   /** Path of the source in the volume. */
@@ -54,6 +59,15 @@ export interface UploadPreview {
 /** The agent's answer to the question of whether it needs this version. */
 export interface UploadCheck {
   readonly isOutdated: boolean;
+}
+
+/** Reads the manifest in a folder. Its `source` is where the files are now. */
+export function readManifest(folder: string): UploadManifest {
+  const text = readFileSync(join(folder, "manifest.json"), "utf8");
+  const { relativeSource, ...manifest } = JSON.parse(text) as UploadManifest;
+  const source = resolve(realpathSync(folder), relativeSource ?? manifest.source);
+  // A source outside of the checkout has not moved with it.
+  return existsSync(source) ? { ...manifest, source } : manifest;
 }
 
 /** The folder above a path; empty at the top. */

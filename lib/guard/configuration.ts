@@ -6,9 +6,10 @@ import {
   TerraformVariable,
   Tokenization,
 } from "cdktf";
-import type { Block } from "./blocks";
+import { stackOverride } from "../private/stack-overrides";
+import { type Block, labelledBlocks } from "../contracts/blocks";
 
-export { type Block, blocksOf } from "./blocks";
+export { type Block, blocksOf } from "../contracts/blocks";
 
 /** The parts of a synthesized stack that the checks read, as `TerraformStack.toTerraform` returns them. */
 export interface Configuration {
@@ -39,8 +40,7 @@ export interface Needs {
  */
 export function configurationOf(stack: TerraformStack, needs?: Needs): Configuration {
   // An override of the whole stack may change any resource, unless it is in the block `terraform`, as the provider's version is.
-  const { rawOverrides } = stack as unknown as { readonly rawOverrides: object };
-  if (Object.keys(rawOverrides).some((key) => key !== "terraform"))
+  if (Object.keys(stackOverride(stack) as object).some((key) => key !== "terraform"))
     return stack.toTerraform() as Configuration;
   const isNeeded = (type: string) => needs?.types.includes(type) ?? !UNCHECKED.includes(type);
   const resource: Record<string, Record<string, Block>> = {};
@@ -70,17 +70,24 @@ function onlyArguments({ resource = {} }: Configuration, names: readonly string[
   };
 }
 
-/** A resource and the path of its construct. */
+/** A resource of a configuration. */
 export interface Resource {
   readonly type: string;
-  readonly path: string;
+  readonly id: string;
+  /** The path of its construct. One that only an override of the stack declares has none. */
+  readonly path?: string;
   readonly block: Block;
 }
 
 /** Every resource of a configuration. */
-export function resourcesOf({ resource = {} }: Configuration): Resource[] {
-  return Object.entries(resource).flatMap(([type, blocks]) =>
-    Object.values(blocks).map((block) => ({ type, block, path: (block["//"] as Comment).metadata.path })),
+export function resourcesOf({ resource }: Configuration): Resource[] {
+  return labelledBlocks(resource).flatMap(([type, blocks]) =>
+    labelledBlocks(blocks).map(([id, block]) => ({
+      type,
+      id,
+      block,
+      path: (block["//"] as Comment)?.metadata?.path,
+    })),
   );
 }
 
@@ -91,4 +98,12 @@ export function variableIn(stack: TerraformStack, value: string): TerraformVaria
   return variables.find(({ friendlyUniqueId }) => reference === `\${var.${friendlyUniqueId}}`);
 }
 
-type Comment = { metadata: { path: string } };
+/** The default of a variable, which an override of the variable or of its stack may have replaced. */
+export function defaultOf(variable: TerraformVariable): unknown {
+  const id = variable.friendlyUniqueId;
+  const own = (variable.toTerraform() as Configuration).variable?.[id]?.default;
+  const override = stackOverride(variable.cdktfStack, "variable", id, "default");
+  return override === undefined ? own : override;
+}
+
+type Comment = { metadata?: { path?: string } } | undefined;

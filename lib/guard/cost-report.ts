@@ -7,8 +7,8 @@ import { providersOf } from "../private/aws-provider";
 import { watchSynth, writableStackFolder } from "../private/synth-output";
 import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
-import { refuseUnknownProperties } from "../private/unknown-properties";
-import { configurationOf, resolve, variableIn } from "./configuration";
+import { configurationOf, defaultOf, resolve, variableIn } from "./configuration";
+import { checkedProps } from "../private/checked-props";
 import { budgetProblem, costPage, costText } from "./cost-text";
 import { type Costs, costsIn, withOtherRegions } from "./costs";
 import { priceTable } from "./prices";
@@ -72,7 +72,7 @@ export class CostReport extends Construct {
     private readonly props: CostReportProps,
   ) {
     super(scope, id);
-    refuseUnknownProperties(this, "CostReportProps", props);
+    checkedProps(this, "CostReportProps", props);
     this.stack = TerraformStack.of(this);
     validate(this, props);
     if (props.monthlyBudget !== undefined) this.limit(props.region);
@@ -156,7 +156,7 @@ export class CostReport extends Construct {
   private shownRegion(region = this.props.region): ShownRegion | undefined {
     if (!Token.isUnresolved(region)) return { name: region };
     const variable = variableIn(this.stack, region);
-    const name: unknown = variable?.default;
+    const name = variable && defaultOf(variable);
     return typeof name === "string" ? { name, variable: variable?.friendlyUniqueId } : undefined;
   }
 }

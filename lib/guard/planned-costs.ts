@@ -1,5 +1,5 @@
 /** The command `cdktf-mesos` loads this file, so it must not import cdktf, which takes long to load. */
-import { type Block, blocksOf } from "./blocks";
+import { type Block, blocksOf } from "../contracts/blocks";
 import { type Costs, costsIn } from "./costs";
 import { launchTemplateId, usesOf } from "./uses";
 

@@ -1,7 +1,7 @@
 import { Annotations, type IAspect, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import { administratorRoles, openDatabases } from "./tasks";
-import { configurationOf, resourcesOf } from "./configuration";
+import { type Configuration, configurationOf, type Resource, resourcesOf } from "./configuration";
 import { openMetadata, plainVolumes } from "./machines";
 import { openPorts } from "./open-ports";
 import { unpinned } from "./unpinned";
@@ -69,7 +69,8 @@ export class SecurityGuard implements IAspect {
    *
    * The synth fails if you accept a problem that no longer exists.
    *
-   * @param path path of the construct, with which the error begins: `payments/Web`
+   * @param path path of the construct, with which the error begins: `payments/Web`. For a resource that an override of the stack
+   *   declares, it is that of the stack
    * @param check check that the construct fails
    * @param reason why this is acceptable, in a sentence
    * @throws Error if the reason is empty, or the problem has been accepted before
@@ -124,16 +125,20 @@ export class SecurityGuard implements IAspect {
 
 function findingsOf(stack: TerraformStack, constructs: ReadonlyMap<string, IConstruct>): Finding[] {
   const configuration = configurationOf(stack);
-  const resources = resourcesOf(configuration).map((one) => [one.path, one] as const);
+  const resources = resourcesOf(configuration).map((one) => [one.path ?? stack.node.path, one] as const);
+  const named = (check: (resource: Resource, configuration: Configuration) => string[]) => (one: Resource) =>
+    check(one, configuration).map((problem) =>
+      one.path === undefined ? `${one.type}.${one.id}: ${problem}` : problem,
+    );
   const find = <Part>(
     check: SecurityCheck,
     parts: Iterable<readonly [string, Part]>,
     of: (part: Part) => string[],
   ) => [...parts].flatMap(([path, part]) => of(part).map((problem) => ({ check, path, problem })));
   return [
-    ...find(SecurityCheck.OPEN_PORT, resources, (one) => openPorts(one, configuration)),
-    ...find(SecurityCheck.VOLUME_ENCRYPTION, resources, plainVolumes),
-    ...find(SecurityCheck.METADATA_SERVICE, resources, openMetadata),
+    ...find(SecurityCheck.OPEN_PORT, resources, named(openPorts)),
+    ...find(SecurityCheck.VOLUME_ENCRYPTION, resources, named(plainVolumes)),
+    ...find(SecurityCheck.METADATA_SERVICE, resources, named(openMetadata)),
     ...find(SecurityCheck.UNPINNED_ARTIFACT, constructs, unpinned),
     ...find(SecurityCheck.OPEN_PORT, constructs, openDatabases),
     ...find(SecurityCheck.ADMINISTRATOR_ROLE, constructs, administratorRoles),

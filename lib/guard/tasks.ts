@@ -1,7 +1,7 @@
 import { TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import { MesosTask } from "../mesos/workloads/mesos-task";
-import { variableIn } from "./configuration";
+import { defaultOf, variableIn } from "./configuration";
 import { isEverybody } from "./open-ports";
 import { StatementEffect, type TaskRoleStatement } from "../mesos/workloads/roles/policy-statement";
 import { TaskRole } from "../mesos/workloads/roles/task-role";
@@ -27,7 +27,10 @@ const DATABASES: Readonly<Record<number, string>> = {
 /** Finds a task that publishes the port of a database to everybody, under whatever number. */
 export function openDatabases(construct: IConstruct): string[] {
   if (!(construct instanceof MesosTask)) return [];
-  const known = (cidr: string) => String(variableIn(TerraformStack.of(construct), cidr)?.default ?? cidr);
+  const known = (cidr: string) => {
+    const variable = variableIn(TerraformStack.of(construct), cidr);
+    return String((variable && defaultOf(variable)) ?? cidr);
+  };
   return construct._published.flatMap(({ port, protocol, taskPort, cidrs }) => {
     const database = DATABASES[taskPort];
     const open = database === undefined ? [] : cidrs.map(known).filter(isEverybody);

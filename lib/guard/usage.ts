@@ -38,10 +38,12 @@ export function usageOf(
   counts: (block: Block) => boolean = () => true,
 ): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
-  for (const { type, block } of resourcesOf(configuration)) {
+  const resources = resourcesOf(configuration);
+  const templates = resources.filter(({ type }) => type === "aws_launch_template");
+  for (const { type, block } of resources) {
     if (!counts(block)) continue;
     const instances = instancesOf(block);
-    const template = configuration.resource?.aws_launch_template?.[launchTemplateId(block)];
+    const template = templates.find(({ id }) => id === launchTemplateId(block))?.block;
     for (const [item, amount] of usesOf(type, block, template)) {
       const name = instances === undefined ? `${item} in a number that only Terraform knows` : item;
       sums.set(name, (sums.get(name) ?? 0) + amount * (instances ?? 1));

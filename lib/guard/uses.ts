@@ -1,4 +1,4 @@
-import { type Block, blocksOf } from "./blocks";
+import { type Block, blocksOf } from "../contracts/blocks";
 import { ITEMS } from "./prices";
 
 /** Amount of something that AWS charges for, by its name in the price table. Volumes are in GB. */

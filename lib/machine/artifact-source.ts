@@ -55,7 +55,7 @@ export class ArtifactSource {
   public static apt(props: AptPackage): ArtifactSource {
     // A route without a key would be trusted, and programs in JavaScript have no type check.
     const { packageName, version, url, keyUrl = "" } = props;
-    const keyFingerprint = props.keyFingerprint.replace(/ /g, "").toUpperCase();
+    const keyFingerprint = `${props.keyFingerprint}`.replace(/ /g, "").toUpperCase();
     return new ArtifactSource(
       { kind: "apt", package: packageName, version, url, keyUrl, keyFingerprint },
       props,

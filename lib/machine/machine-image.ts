@@ -54,17 +54,18 @@ export class MachineImage {
    * @param sshUser the user that logs in by key and may use sudo
    */
   public static fromId(imageId: string, sshUser: string): MachineImage {
-    const resolve = (scope: Construct) => {
+    const idOf = (scope: Construct) => {
       validateIdentifier(scope, "image", imageId);
       return imageId;
     };
-    return new MachineImage(sshUser, resolve, false);
+    return new MachineImage(sshUser, idOf, false);
   }
 
   private constructor(
     /** The user that logs in by key and may use sudo. */
     public readonly sshUser: string,
-    private readonly resolve: (scope: Construct) => string,
+    // With a member named `resolve`, cdktf would take it for a token.
+    private readonly idOf: (scope: Construct) => string,
     /**
      * Whether we know which versions of programs its machines get.
      *
@@ -75,7 +76,7 @@ export class MachineImage {
 
   /** @internal */
   public _imageId(scope: Construct): string {
-    return this.resolve(scope);
+    return this.idOf(scope);
   }
 }
 

@@ -1,6 +1,6 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { hasPlaceholder } from "../private/placeholders";
 import { type CloudConfig, cloudConfig, type Gzip, quickGzip } from "./cloud-config";
 
 /** Maximum size of user-data on EC2, in bytes before base64. */
@@ -13,7 +13,7 @@ export const USER_DATA_LIMIT_BYTES = 16384;
  */
 export function userDataBase64(scope: Construct, config: CloudConfig, gzip: Gzip = quickGzip): string {
   const text = cloudConfig(config);
-  if (Token.isUnresolved(text)) {
+  if (hasPlaceholder(text)) {
     throw new ValidationError(
       scope,
       "user-data must not contain a token, got one; use a literal value, or let the machine fetch it",

@@ -27,7 +27,7 @@ export function addHistoryVolume(
   host?: string,
 ): IVolume | undefined {
   const options = { useAnyData: true, sizeGiB, ...(host !== undefined && { host }) };
-  const volume = Volumes.of(cluster)?.add(HISTORY_VOLUME, options);
+  const volume = Volumes.ofCreated(cluster)?.add(HISTORY_VOLUME, options);
   Launcher.of(cluster).files.requireGate();
   return volume;
 }
@@ -50,7 +50,7 @@ export function historyVolume(scope: Construct, props: MonitoringProps): IVolume
   if (kept !== undefined) return kept;
   const fix = Launcher.of(cluster).isPlainMesos
     ? "a plain Mesos has no volumes, so set"
-    : "add a volume in the cluster's stack and pass Volume.fromId(…), or set";
+    : "pass a Volume, or set";
   throw new ValidationError(
     scope,
     `'volume' must be given for an imported cluster, got nothing; ${fix} 'keepHistory' to false to let each restart delete the history`,

@@ -4,9 +4,8 @@ import { Construct } from "constructs";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
-import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
+import { ownProps, checkedProps } from "../private/checked-props";
 import type { AlertOptions } from "./alert-options";
 import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
 import { openMailPort } from "./alertmanager-config";
@@ -38,12 +37,12 @@ import { validateRegistry } from "../private/docker-image";
  */
 export class Monitoring extends Construct {
   readonly #props: MonitoringProps;
-  /** Its own tasks, with their properties. */
-  readonly #running = new Map<MesosTask, MesosTaskProps>();
+  /** Its own tasks, by their names. */
+  readonly #running = new Map<string, MesosTask>();
 
   constructor(scope: Construct, id: string, props: MonitoringProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "MonitoringProps", props);
+    props = checkedProps(this, "MonitoringProps", props);
     this.#props = props;
     const { cluster, alerts, route, historyGiB = DEFAULT_HISTORY_GIB } = props;
     validateRegistry(this, props.registry);
@@ -88,12 +87,8 @@ export class Monitoring extends Construct {
   }
 
   #redefine(prometheus: OwnTask): void {
-    for (const [task, props] of this.#running) {
-      if (props.taskName !== PAGE_TASK && props.taskName !== STANDBY_TASK) continue;
-      const { shellCommand, environment } =
-        props.taskName === PAGE_TASK ? prometheus : standbyTask(prometheus, 1);
-      task._redefine({ ...props, shellCommand, environment });
-    }
+    this.#running.get(PAGE_TASK)?._redefine(prometheus);
+    this.#running.get(STANDBY_TASK)?._redefine(standbyTask(prometheus, 1));
   }
 
   #runPrometheus(task: OwnTask): void {
@@ -123,7 +118,7 @@ export class Monitoring extends Construct {
     const started = new MesosTask(this, id, props);
     // A move would lose the history that is not on a volume.
     Launcher.of(cluster).amendments.forbidMoves(started.taskName);
-    this.#running.set(started, props);
+    this.#running.set(started.taskName, started);
     return started;
   }
 }

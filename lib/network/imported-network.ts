@@ -1,12 +1,13 @@
-import { type ITerraformDependable, Token, type TerraformProvider } from "cdktf";
+import { Fn, type ITerraformDependable, Token, type TerraformProvider } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { followProvider } from "../private/aws-provider";
-import { refuseUnknownProperties } from "../private/unknown-properties";
+import { checkedProps } from "../private/checked-props";
 import { addressAt, Cidr, cidrContains, parseNetwork } from "../contracts/ipv4";
 import { CidrAllocator } from "./cidr-allocator";
 import type { INetwork } from "./i-network";
-import { invalid, validateIdentifier, validateKnownList } from "../private/value-checks";
+import { invalid, known, validateIdentifier, validateWholeNumber } from "../private/value-checks";
+import { terraformValue } from "../private/terraform-literal";
 
 /** Attributes of an existing VPC, for `Network.fromAttributes`. */
 export interface NetworkAttributes {
@@ -40,8 +41,19 @@ export interface NetworkAttributes {
    * @default - the masters get new subnets in `reservedCidr`
    */
   readonly masterAddresses?: string[];
-  /** Names of the availability zones. */
+  /**
+   * Names of the availability zones.
+   *
+   * This list and those of the subnets and route tables may be tokens, such as the outputs of a VPC module. Of such a list, one entry is
+   * used for each zone, from the beginning. A shorter list of route tables starts again after its last entry.
+   */
   readonly availabilityZones: string[];
+  /**
+   * Number of zones, from 1 to 6. You need it if `availabilityZones` is a token as a whole.
+   *
+   * @default - the number of `availabilityZones`
+   */
+  readonly zones?: number;
   /**
    * Ids of the public subnets, one per zone.
    *
@@ -99,7 +111,8 @@ export class ImportedNetwork extends Construct implements INetwork {
 
   constructor(scope: Construct, id: string, attributes: NetworkAttributes) {
     super(scope, id);
-    refuseUnknownProperties(this, "NetworkAttributes", attributes);
+    attributes = checkedProps(this, "NetworkAttributes", attributes);
+    attributes = withEntries(this, attributes);
     followProvider(this, undefined, attributes.provider);
     const ranges = vpcRanges(this, attributes);
     const reserved = reservedRange(this, attributes, ranges);
@@ -141,6 +154,38 @@ export class ImportedNetwork extends Construct implements INetwork {
     }
     this.addressOwner = cluster.node.path;
   }
+}
+
+/** Replaces each list that only Terraform knows by a token for each zone. */
+function withEntries(scope: Construct, attributes: NetworkAttributes): NetworkAttributes {
+  const { availabilityZones: names, zones = known(names)?.length } = attributes;
+  if (zones === undefined)
+    throw invalid(
+      scope,
+      "availabilityZones",
+      "have a length that is known at synth",
+      names,
+      "set 'zones' to the number of zones",
+    );
+  if (attributes.zones !== undefined) validateWholeNumber(scope, "zones", zones, [1, 6]);
+  if (!Token.isUnresolved(names) && names.length !== zones)
+    throw invalid(
+      scope,
+      "zones",
+      `be ${names.length}, the number of 'availabilityZones'`,
+      zones,
+      "leave it out",
+    );
+  const lists = (["availabilityZones", ...SUBNET_LISTS] as const)
+    .filter((name) => Token.isUnresolved(attributes[name]))
+    .map((name) => {
+      // It may be a set.
+      const list = Fn.tolist(terraformValue(attributes[name]));
+      const entry = (index: number): unknown =>
+        name.endsWith("TableIds") ? Fn.element(list, index) : Fn.lookupNested(list, [index]);
+      return [name, Array.from({ length: zones }, (_, index) => Token.asString(entry(index)))] as const;
+    });
+  return { ...attributes, ...Object.fromEntries(lists) };
 }
 
 function vpcRanges(scope: Construct, { vpcCidr, secondaryCidrs = [] }: NetworkAttributes): Cidr[] {
@@ -197,15 +242,12 @@ function literalCidr(scope: Construct, property: string, text: string): Cidr {
 
 /** Not even its entries may be tokens, so the advice of `validateKnownList` would be wrong. */
 function refuseUnknownList(scope: Construct, property: string, list: string[]): void {
-  if (Token.isUnresolved(list))
-    throw new ValidationError(scope, `'${property}' must be a list known at synth, got a token`);
+  if (Token.isUnresolved(list)) throw invalid(scope, property, "be a list known at synth", list);
 }
 
 function validateLists(scope: Construct, attributes: NetworkAttributes): void {
   for (const property of ["availabilityZones", ...SUBNET_LISTS] as const) {
-    const list = attributes[property] ?? [];
-    validateKnownList(scope, property, list);
-    for (const entry of list) validateIdentifier(scope, property, entry);
+    for (const entry of attributes[property] ?? []) validateIdentifier(scope, property, entry);
   }
   const zones = attributes.availabilityZones.length;
   for (const property of SUBNET_LISTS) {

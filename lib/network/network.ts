@@ -19,7 +19,7 @@ import type { ZoneSubnet } from "./zone-subnet";
 import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
 import { plural } from "../contracts/plural";
-import { refuseUnknownProperties } from "../private/unknown-properties";
+import { checkedProps } from "../private/checked-props";
 import { refuseHcl } from "../private/refuse-hcl";
 import {
   invalid,
@@ -29,6 +29,7 @@ import {
   validateWholeNumber,
 } from "../private/value-checks";
 import { PrivateSubnets, PublicSubnets } from "./subnets";
+import { keepPathOfNamed } from "../private/rename-guard";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
 export enum NatGateways {
@@ -130,13 +131,14 @@ export class Network extends Construct implements INetwork {
 
   constructor(scope: Construct, id: string, props: NetworkProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "NetworkProps", props);
+    props = checkedProps(this, "NetworkProps", props);
     followProvider(this, undefined, props.provider);
     validateOwnerName(this, "networkName", props.networkName);
     const zones = validateZones(this, props);
     const cidr = validateVpcCidr(this, props.cidr ?? "10.0.0.0/16", zones);
     const cidrs = subnetCidrs(cidr, zones);
     const owner = props.networkName;
+    keepPathOfNamed(this, "network", owner);
 
     this.vpcCidr = formatCidr(cidr);
     this.availabilityZones = props.availabilityZones ?? availableZones(this, zones);

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Aspects, type IAspect, TerraformProvider, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
+import { stackOverride } from "./stack-overrides";
 import { writableStackFolder } from "./synth-output";
 
 /**
@@ -42,10 +43,7 @@ function isFaulty(version: string | undefined): boolean {
 }
 
 function hasOwnVersion(stack: TerraformStack): boolean {
-  const { rawOverrides } = stack as unknown as {
-    readonly rawOverrides: { terraform?: { required_providers?: { aws?: { version?: unknown } } } };
-  };
-  return rawOverrides.terraform?.required_providers?.aws?.version !== undefined;
+  return stackOverride(stack, "terraform", "required_providers", "aws", "version") !== undefined;
 }
 
 /** Removes an older version from the lock file, because `terraform init` would refuse it without `-upgrade`. */

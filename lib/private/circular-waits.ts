@@ -1,6 +1,8 @@
 import {
   Aspects,
   DefaultTokenResolver,
+  dependable,
+  type ITerraformDependable,
   StringConcat,
   type TerraformElement,
   type TerraformResource,
@@ -9,21 +11,27 @@ import {
 } from "cdktf";
 import { elementsByAddress, elementsIn } from "./references";
 
-const watched = new WeakSet<TerraformResource>();
+/** A pattern for addresses, or a function that lists dependencies once the program is complete. */
+type Optional = RegExp | (() => readonly ITerraformDependable[]);
+
+const watched = new WeakMap<TerraformResource, Optional[]>();
 
 /**
  * Once the program is complete, removes the entries of a resource's `depends_on` that themselves wait for that resource. Terraform would
  * refuse them as a cycle.
  *
- * @param optional matches the addresses that may be removed
+ * @param optional the entries that may be removed
  */
-export function dropCircularWaits(resource: TerraformResource, optional: RegExp): void {
-  if (watched.has(resource)) return;
-  watched.add(resource);
-  Aspects.of(resource).add({ visit: () => drop(resource, optional) });
+export function dropCircularWaits(resource: TerraformResource, optional: Optional): void {
+  if (!watched.has(resource))
+    Aspects.of(resource).add({ visit: () => drop(resource, watched.get(resource) ?? []) });
+  watched.set(resource, [...new Set([...(watched.get(resource) ?? []), optional])]);
 }
 
-function drop(resource: TerraformResource, optional: RegExp): void {
+function drop(resource: TerraformResource, optional: readonly Optional[]): void {
+  const patterns = optional.filter((one) => one instanceof RegExp);
+  const listed = optional.flatMap((one) => (one instanceof RegExp ? [] : one()));
+  if (patterns.length + listed.length === 0) return;
   const scope = TerraformStack.of(resource);
   const resolver = new DefaultTokenResolver(new StringConcat());
   // cdktf creates outputs for other stacks only while it is `preparing`.
@@ -46,7 +54,9 @@ function drop(resource: TerraformResource, optional: RegExp): void {
     }
     return false;
   };
+  const addresses = new Set(listed.map((one) => resolve(dependable(one))));
+  const isOptional = (address: string) => addresses.has(address) || patterns.some((one) => one.test(address));
   resource.dependsOn = resource.dependsOn?.filter(
-    (entry) => !optional.test(String(resolve(entry))) || !isCircular(entry),
+    (entry) => !isOptional(String(resolve(entry))) || !isCircular(entry),
   );
 }

@@ -1,11 +1,12 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
-import { App } from "cdktf";
+import { App, type TerraformResource } from "cdktf";
 import type { IConstruct } from "constructs";
 import { shellWord } from "../contracts/shell-word";
+import { addCheck } from "./kept-value";
 
 /** File in which Terraform leaves a state that it could not save, in the folder where it ran. */
-const FILE = "errored.tfstate";
+const ERRORED_STATE = "errored.tfstate";
 
 /**
  * Stops the synth if Terraform could not save the state of a stack, for example because the session with AWS expired during a
@@ -22,15 +23,23 @@ export function refuseErroredState({ node: { root } }: IConstruct): void {
   if (!App.isApp(root)) return;
   const stacks = join(root.outdir, "stacks");
   const names = existsSync(stacks) ? readdirSync(stacks) : [];
-  const folder = names.map((name) => join(stacks, name)).find((one) => existsSync(join(one, FILE)));
+  const folder = names.map((name) => join(stacks, name)).find((one) => existsSync(join(one, ERRORED_STATE)));
   if (folder === undefined) return;
   const place = shellWord(relative(process.cwd(), folder));
   const terraform = `terraform -chdir=${place}`;
   throw new Error(
-    `the last deploy could not save its Terraform state, which is now only in ${relative(process.cwd(), join(folder, FILE))}. ` +
+    `the last deploy could not save its Terraform state, which is now only in ${relative(process.cwd(), join(folder, ERRORED_STATE))}. ` +
       `Without it, the next deploy would create the same machines again. Log in to AWS again, save the state, and delete the file:\n\n` +
-      `  ${terraform} state push ${FILE} && rm ${place}/${FILE}\n\n` +
+      `  ${terraform} state push ${ERRORED_STATE} && rm ${place}/${ERRORED_STATE}\n\n` +
       "If the state is still locked by that deploy, remove the lock first, with the ID that is printed:\n\n" +
       `  ${terraform} force-unlock ID\n`,
   );
+}
+
+/** Stops a plan too, for Terraform that is run without a synth. A destroy passes. */
+export function requireSavedState(resource: TerraformResource): void {
+  const message =
+    "The last apply could not save its state, so this one would create the same resources again. Save it, and delete the file:\n" +
+    `  terraform state push ${ERRORED_STATE} && rm ${ERRORED_STATE}`;
+  addCheck(resource, "precondition", `!fileexists("\${path.module}/${ERRORED_STATE}")`, message);
 }

@@ -1,17 +1,10 @@
-/** Reads a state that is a file on this computer. */
-import { join, resolve } from "node:path";
-import { App, TerraformBackend, TerraformStack } from "cdktf";
+/** Finds a state that is a file on this computer. */
+import { resolve } from "node:path";
+import { TerraformBackend, type TerraformStack } from "cdktf";
 import { textOrEmpty } from "../contracts/text-file";
-import type { TerraformData } from "./terraform-data";
+import { stackOverride } from "./stack-overrides";
 
 type Environment = Readonly<Record<string, string | undefined>>;
-
-interface State {
-  readonly resources?: readonly {
-    readonly name: string;
-    readonly instances: readonly { readonly attributes: { readonly input?: { readonly value: unknown } } }[];
-  }[];
-}
 
 interface Backend {
   readonly terraform?: { readonly backend?: { readonly local?: { path?: string; workspace_dir?: string } } };
@@ -31,29 +24,12 @@ export function selectedWorkspace(folder: string, env: Environment): string | un
   return name === "" || name === "default" ? undefined : name;
 }
 
-/** The options of a stack's backend, if that is the local one. */
+/** The options of a stack's backend, if that is the local one. Overrides of the stack count. */
 export function localBackendOf(stack: TerraformStack): { path?: string; workspace_dir?: string } | undefined {
   const backend = stack.node.findAll().find((one) => TerraformBackend.isBackend(one));
-  return (backend?.toTerraform() as Backend | undefined)?.terraform?.backend?.local;
-}
-
-/** The deployed input of a resource; undefined if it has none, or its state is elsewhere. Call it once the stack has its backend. */
-export function localInputOf(resource: TerraformData): unknown {
-  const stack = TerraformStack.of(resource);
-  const local = localBackendOf(stack);
-  if (local?.path === undefined) return undefined;
-  const folder = join(App.of(stack).outdir, "stacks", stack.node.id);
-  // eslint-disable-next-line no-restricted-properties -- Terraform runs with the same variables
-  const workspace = selectedWorkspace(folder, process.env);
-  const file = workspace
-    ? join(local.workspace_dir ?? WORKSPACES, workspace, "terraform.tfstate")
-    : local.path;
-  try {
-    const { resources = [] } = JSON.parse(textOrEmpty(resolve(folder, file))) as State;
-    return resources.find(({ name }) => name === resource.friendlyUniqueId)?.instances[0]?.attributes.input
-      ?.value;
-  } catch {
-    // It is missing or empty. Terraform reports a damaged one.
-    return undefined;
-  }
+  const own = (backend?.toTerraform() as Backend | undefined)?.terraform?.backend?.local;
+  const overrides = stackOverride(stack, "terraform") as Backend["terraform"];
+  if (overrides === undefined || !("backend" in overrides)) return own;
+  const { local } = { local: own, ...overrides.backend };
+  return overrides.backend && local ? { ...own, ...local } : undefined;
 }

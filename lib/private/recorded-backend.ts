@@ -1,10 +1,10 @@
 import { type IConstruct } from "constructs";
-import { App, LocalBackend } from "cdktf";
+import { App, TerraformStack } from "cdktf";
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { readJson } from "../contracts/text-file";
-import { dataFolder } from "./local-state";
+import { dataFolder, localBackendOf } from "./local-state";
 import { writableStackFolder } from "./synth-output";
 
 /** The parts that we read of the file in which `terraform init` records the backend of a folder. */
@@ -88,9 +88,9 @@ function given(options: Readonly<Record<string, unknown>>): Record<string, unkno
  */
 export function followRenamedProject({ node: { root } }: IConstruct): void {
   if (!App.isApp(root)) return;
-  for (const backend of root.node.findAll().filter((one) => one instanceof LocalBackend)) {
-    const config = backend.toTerraform().terraform.backend.local as Record<string, unknown>;
-    const folder = writableStackFolder(backend);
+  for (const stack of root.node.findAll().filter(TerraformStack.isStack)) {
+    const config = localBackendOf(stack) ?? {};
+    const folder = writableStackFolder(stack);
     if (folder === undefined || dirname(String(config.path)) !== process.cwd()) continue;
     // eslint-disable-next-line no-restricted-properties -- Terraform runs with the same variables
     keepRecordedBackend(folder, { type: "local", config }, dataFolder(process.env));

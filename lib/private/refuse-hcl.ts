@@ -2,6 +2,11 @@ import { App, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 
+/** Whether the program of a construct is synthesized as HCL. */
+export function isHcl({ node: { root } }: IConstruct): boolean {
+  return App.isApp(root) && root.hclOutput;
+}
+
 /**
  * Stops a synth in HCL before it writes the stack of a construct that cdktf 0.21 cannot render. A leftover `cdk.tf` would also break later
  * deploys. This is no validation, so that `Testing.synthHcl`, whose text never reaches Terraform, still works.
@@ -9,8 +14,7 @@ import { ValidationError } from "../errors";
  * @see https://github.com/hashicorp/terraform-cdk/blob/v0.21.0/packages/cdktf/lib/hcl/render.ts
  */
 export function refuseHcl(scope: IConstruct): void {
-  const { root } = scope.node;
-  if (!App.isApp(root) || !root.hclOutput) return;
+  if (!isHcl(scope)) return;
   const stack = TerraformStack.of(scope);
   const { synthesizer } = stack;
   stack.synthesizer = {

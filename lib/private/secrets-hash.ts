@@ -2,12 +2,10 @@ import { Fn, type IResolveContext, Lazy, TerraformLocal, TerraformStack, Token }
 import type { Construct } from "constructs";
 import { EXACT_SECRETS } from "../contracts/terraform-names";
 import { elementsByAddress, elementsIn } from "./references";
+import { localOf } from "./shared-children";
 
 /** An expression with one of these may have another value in each run of Terraform, also between a plan and its apply. */
 const VOLATILE = /(?<![\w.-])(?:ephemeral\.|(?:bcrypt|uuid|timestamp|plantimestamp)\()/;
-
-/** The secrets of a Compose file have a hash from the synth. */
-const OF_COMPOSE = /\bfile\("secrets\//;
 
 /** With this many blanks after the secrets, a guess takes about as long as one of `shortHash`. */
 const PADDING = 4_000_000;
@@ -19,7 +17,7 @@ const PADDING = 4_000_000;
  * Terraform treats all that is computed from an ephemeral value as ephemeral, apart from the result of `can`. So that function picks each
  * digit. If a later Terraform marks its result too, the value is always `none`, and plans still work.
  *
- * @param id of the local value in `scope`. A second call with the same one returns the first result
+ * @param id of the local value in `scope`. A second call with the same one replaces its secrets
  * @param secrets Terraform values or texts, by name
  * @param encode gives a Terraform value in base64, as the machines get it
  */
@@ -32,8 +30,6 @@ export function secretsHash(
 ): string | undefined {
   const entries = Object.entries(secrets).sort(([one], [other]) => (one < other ? -1 : 1));
   if (entries.length === 0) return undefined;
-  const declared = scope.node.tryFindChild(id) as TerraformLocal | undefined;
-  if (declared !== undefined) return declared.asString;
   const values = entries.map(
     ([name, value]) => [name, Token.isUnresolved(value) ? encode(value) : base64(value)] as const,
   );
@@ -47,7 +43,7 @@ export function secretsHash(
       return `\${coalesce(ephemeralasnull(join("", flatten(${digits}))), "none")}`;
     },
   });
-  return new TerraformLocal(scope, id, expression).asString;
+  return localOf(scope, id, expression).asString;
 }
 
 function base64(text: string): string {
@@ -57,7 +53,6 @@ function base64(text: string): string {
 /** A template, if it is the same in each run; otherwise the variables that it is computed from. */
 function stableParts(context: IResolveContext, value: string): string[] {
   const template = context.resolve(value) as string;
-  if (OF_COMPOSE.test(template)) return [];
   const whole = withLocals(context, template);
   if (!VOLATILE.test(whole)) return [template];
   const variables = new Set(whole.match(/(?<![\w.-])var\.[\w-]+/g));

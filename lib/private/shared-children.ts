@@ -1,5 +1,5 @@
 /** Constructs that several others share, and that the first of them creates. */
-import { TerraformStack, TerraformVariable, type TerraformVariableConfig } from "cdktf";
+import { TerraformLocal, TerraformStack, TerraformVariable, type TerraformVariableConfig } from "cdktf";
 import type { IConstruct } from "constructs";
 
 /** The child with an id. */
@@ -9,6 +9,13 @@ export function childOf<Child extends IConstruct>(
   create: (id: string) => Child,
 ): Child {
   return (node.tryFindChild(id) as Child | undefined) ?? create(id);
+}
+
+/** The local value with an id. Each call sets its expression. */
+export function localOf(scope: IConstruct, id: string, expression: unknown): TerraformLocal {
+  const local = childOf(scope, id, () => new TerraformLocal(scope, id, expression));
+  local.expression = expression;
+  return local;
 }
 
 /** A variable for a text that only some commands set. */

@@ -1,5 +1,6 @@
 import { type TerraformMetaArguments, TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
+import { refuseLeftPlaceholders } from "./placeholders";
 import { refuseHcl } from "./refuse-hcl";
 
 /** Arguments of `TerraformData`. */
@@ -27,6 +28,7 @@ export class TerraformData extends TerraformResource {
     super(scope, id, { ...config, terraformResourceType: "terraform_data" });
     // Ours carry conditions or provisioners, and every cluster has some.
     refuseHcl(this);
+    refuseLeftPlaceholders(this);
   }
 
   protected override synthesizeAttributes(): Record<string, unknown> {

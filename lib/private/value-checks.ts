@@ -2,10 +2,16 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { PropertyError } from "../errors";
+import { hasPlaceholder, refuseBrokenTokens } from "./placeholders";
 
 /** A value, unless only Terraform knows it. */
 export function known<T>(value: T): T | undefined {
   return Token.isUnresolved(value) ? undefined : value;
+}
+
+/** It also finds a token that JavaScript has made a text of, such as that of a number. */
+function isToken(value: unknown): boolean {
+  return Token.isUnresolved(value) || (typeof value === "string" && hasPlaceholder(value));
 }
 
 /** A value in a message. The text of a token would mean nothing to the user. */
@@ -36,6 +42,7 @@ export function validateForm(
   rule: string,
   fix?: string,
 ): void {
+  if (typeof text === "string") refuseBrokenTokens(scope, property, text);
   if (!Token.isUnresolved(text)) validateLiteral(scope, property, text, form, rule, fix);
 }
 
@@ -48,7 +55,7 @@ export function validateLiteral(
   rule: string,
   fix?: string,
 ): void {
-  if (text === undefined || (!Token.isUnresolved(text) && form.test(text))) return;
+  if (text === undefined || (!isToken(text) && form.test(text))) return;
   throw invalid(scope, property, `be ${rule}`, text, fix);
 }
 
@@ -70,8 +77,7 @@ export function validateKnown(
   value: unknown,
   instead = "the string itself",
 ): void {
-  if (Token.isUnresolved(value))
-    throw invalid(scope, property, "be known at synth", value, `give ${instead}`);
+  if (isToken(value)) throw invalid(scope, property, "be known at synth", value, `give ${instead}`);
 }
 
 /** Refuses a list that is a token as a whole; its entries may be tokens. */

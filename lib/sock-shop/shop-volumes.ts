@@ -66,9 +66,7 @@ export function shopVolumes(
     );
   }
   if (lost.length > 0) {
-    const fix = isOwn
-      ? 'add a volume on the agent of "user-db"'
-      : "add volumes in the stack that creates the cluster, and pass them with Volume.fromId";
+    const fix = isOwn ? 'add a volume on the agent of "user-db"' : "pass a Volume for each";
     throw new ValidationError(
       scope,
       `'volumes' must have ${lost.join(", ")}, or each restart deletes their data; ${fix}, or set 'keepImageVolumes' of these services to false`,

@@ -10,7 +10,7 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateKind } from "../private/property-kinds";
-import { ownProps, refuseUnknownProperties } from "../private/unknown-properties";
+import { ownProps, checkedProps } from "../private/checked-props";
 import { SOCK_SHOP_CHARTS } from "./charts";
 import { imageName, keepingSessions, SESSION_DB, SOCK_SHOP_SERVICES, type SockShopService } from "./services";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
@@ -122,7 +122,7 @@ export class SockShop extends Construct {
 
   constructor(scope: Construct, id: string, props: SockShopProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "SockShopProps", props);
+    props = checkedProps(this, "SockShopProps", props);
     const routes = shopRoutes(this, props.cluster, props.services ?? {}, props.routes);
     const services: Record<string, SockShopServiceOptions> = {
       ...props.services,

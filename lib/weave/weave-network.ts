@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import { ADDRESS_RANGE } from "../contracts/address-format";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
-import { refuseUnknownProperties } from "../private/unknown-properties";
+import { checkedProps } from "../private/checked-props";
 import { invalid, shown, validateWholeNumber } from "../private/value-checks";
 
 /** Properties for `WeaveNetwork`. */
@@ -46,7 +46,7 @@ export class WeaveNetwork extends Construct {
 
   constructor(scope: Construct, id: string, props: WeaveNetworkProps = {}) {
     super(scope, id);
-    refuseUnknownProperties(this, "WeaveNetworkProps", props);
+    props = checkedProps(this, "WeaveNetworkProps", props);
     this.ipRange = props.ipRange ?? "10.32.0.0/12";
     this.mtu = props.mtu ?? 8916;
     this.encrypted = props.encrypted ?? true;

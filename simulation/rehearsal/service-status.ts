@@ -22,8 +22,7 @@ interface TaskStatus {
   readonly task: string;
   readonly state: string;
   readonly unit: string;
-  /** The launcher's last decision; begins with `standby` if that of another master looks after the replica. */
-  readonly decision: string;
+  readonly is_standby?: true;
   readonly launcher_down?: true;
   /** Where it runs according to Mesos, with one entry for each framework that runs it. */
   readonly mesos: readonly { readonly task: string; readonly agent: string; readonly state: string }[];
@@ -39,7 +38,7 @@ export async function serviceStatus(rehearsal: Rehearsal): Promise<ServiceStatus
       const asked = await machine?.run(["/bin/bash", "-c", STATUS]);
       const tasks = JSON.parse(asked?.stdout || "[]") as TaskStatus[];
       return tasks
-        .filter(({ decision }) => !decision.startsWith("standby"))
+        .filter((status) => !status.is_standby)
         .map((status) => ({
           service: status.task.replace(/-\d{14}$/, ""),
           state: stateOf(status),

@@ -79,7 +79,7 @@ export class RoutedAgent {
   private run(command: string) {
     this.commands.push(command);
     if (this.failing.has(command)) return { code: 1, stdout: "", stderr: "[ALERT]    (7) : no\n" };
-    const configuration = /"router (\S+)/.exec(this.files.read(PATHS.configuration) ?? "")?.[1];
+    const configuration = /hdr x-configuration (\S+)/.exec(this.files.read(PATHS.configuration) ?? "")?.[1];
     if (command === "systemctl reload-or-restart") this.haproxy = { configuration, replicas: "" };
     if (command === "systemctl stop") this.haproxy = undefined;
     return { code: 0, stdout: "", stderr: "" };

@@ -57,6 +57,7 @@ function synth(...more: UploadEntry[]): void {
   );
   const manifest = {
     ...upload,
+    relativeSource: "app",
     entries: [...entries, ...more],
     leftOut,
     mounted: [upload.root],
@@ -187,6 +188,32 @@ describe("an upload", () => {
       '"./app/a" has changed since the synth',
     );
     expect(read(DATA)).toEqual({});
+  });
+
+  it("reads the checkout in which it runs, or else the folder that the synth has read", () => {
+    const send = () => ask("send", { input: ask("survey").stdout }).stderr;
+    const edit = (change: object) =>
+      fs.writeFileSync(
+        at("manifest.json"),
+        JSON.stringify({ ...JSON.parse(fs.readFileSync(at("manifest.json"), "utf8")), ...change }),
+      );
+    write("first-checkout", { a: "other" });
+    write("app", { a: "1" });
+    synth();
+    edit({ source: at("first-checkout") });
+    send();
+    expect(read(DATA)).toEqual({ a: "1" });
+
+    write("app", { b: "2" });
+    synth();
+    edit({ relativeSource: "../elsewhere/app" });
+    send();
+    expect(read(DATA)).toEqual({ a: "1", b: "2" });
+
+    write("app", { c: "3" });
+    synth();
+    write("app", { c: null });
+    expect(send()).toContain('"./app/c" existed at the synth, but is missing now');
   });
 
   it("writes nothing to a volume that still waits for its data", () => {

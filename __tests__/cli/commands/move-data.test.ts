@@ -6,7 +6,7 @@ import { startVolumeData, switchData } from "../../../client/cluster/volumes/vol
 import { pause } from "../../../client/cluster/volumes/volume-users";
 import { command } from "../../../cli/commands/move-data";
 import type { DataLoss } from "../../../lib/contracts/data-losses";
-import { dataRecords, lostData } from "../../../cli/deploy/kept-data";
+import { hasDataRecord, lostData } from "../../../cli/deploy/kept-data";
 import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
 import { readProject, readStack } from "../../../client/stacks/stack-files";
 import { StackRunner } from "../../../client/terraform/stack-runner";
@@ -57,7 +57,7 @@ async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]
   jest.mocked(readProject).mockReturnValue(new Map([["one", TEMPLATE]]));
   jest.mocked(readStack).mockReturnValue(TEMPLATE as never);
   jest.mocked(StackRunner).open.mockReturnValue({ template: TEMPLATE, hasServices: true, withPlan } as never);
-  jest.mocked(dataRecords).mockReturnValue(["record"]);
+  jest.mocked(hasDataRecord).mockReturnValue(true);
   jest.mocked(lostData).mockResolvedValue(losses.map((loss) => ({ ...loss, cluster: "home" })));
   jest.mocked(askJobs).mockResolvedValue({ jobs: [] } as never);
   jest.mocked(askReplicas).mockReturnValue([
@@ -75,13 +75,17 @@ async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]
     .mocked(switchData)
     .mockImplementation((_, { name }, options) => step("switch", name, options?.subPath).then(() => true));
   jest.mocked(pause).mockImplementation((_, name) => step("pause", name));
-  jest.mocked(applyKeepingMachines).mockImplementation((_, scope) => step(...Object.entries(scope).flat()));
+  jest
+    .mocked(applyKeepingMachines)
+    .mockImplementation((_, scope) =>
+      step(...(scope.targets ? ["targets", scope.targets] : ["whole stack"])),
+    );
   await command.parseAsync(["--with-edits"], { from: "user" }).catch(step);
   return steps;
 }
 
 describe("move-data for a Compose application", () => {
-  it("checks the agents, copies a VOLUME into its folder, and only then replaces the record that refuses a deploy", async () => {
+  it("checks the agents, copies a VOLUME into its folder, and only then deploys", async () => {
     expect(await stepsFor(LOSS)).toEqual([
       "targets null_resource.offer",
       `targets ${CHECK.address}`,
@@ -90,7 +94,7 @@ describe("move-data for a Compose application", () => {
       "switch data services/db/d",
       "pause db",
       "kill\n",
-      "replaced record",
+      "whole stack",
     ]);
   });
 

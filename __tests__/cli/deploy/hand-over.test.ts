@@ -5,12 +5,8 @@ import { join } from "node:path";
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../client/cluster/launcher/session";
-import { onEach, onHost } from "../../../client/cluster/ssh/run";
-import {
-  passSavedRecords,
-  refuseInterruptedReplacement,
-  saveRecords,
-} from "../../../cli/deploy/machines/hand-over";
+import { onHost } from "../../../client/cluster/ssh/run";
+import { passSavedRecords, saveRecords } from "../../../cli/deploy/machines/hand-over";
 import { print } from "../../../client/terminal/print";
 import { answerRequests } from "../../support/fake-launcher";
 
@@ -30,7 +26,6 @@ beforeEach(() => {
   jest.spyOn(os, "homedir").mockReturnValue(home);
   const run = { host: "a", status: 0, stdout: "", stderr: "" };
   jest.mocked(print).mockClear();
-  jest.mocked(onEach).mockImplementation(async (_, hosts) => hosts.map(() => run));
   answerRequests(
     (_request, _params, host) => records ?? Promise.reject(new LauncherError(host, "unreachable", "")),
   );
@@ -53,11 +48,7 @@ const clusterOn = (instance: string) =>
   ({ name: "one", masters: ["a"], instanceIds: new Map([["a", instance]]) }) as unknown as DeployedCluster;
 
 it("gives them to the new master once, without the stops of the replacement itself", async () => {
-  await saveRecords(
-    home,
-    clusterOn("old"),
-    async () => void (records = [{ ...WEB, hash: "later", pausedAt: 5 }]),
-  );
+  await saveRecords(clusterOn("old"), async () => void (records = [{ ...WEB, hash: "later", pausedAt: 5 }]));
 
   expect(await passSavedRecords(clusterOn("old"))).toEqual([]);
   expect(await passSavedRecords(clusterOn("new"))).toEqual(["web"]);
@@ -69,30 +60,31 @@ it.each([
   ["is gone", "old", undefined],
   ["is a new one without records", "second", []],
 ])("keeps them if the command is run again, and the master %s", async (_, instance, answer) => {
-  await saveRecords(home, clusterOn("old"));
+  await saveRecords(clusterOn("old"));
   records = answer;
-  await saveRecords(home, clusterOn(instance));
+  await saveRecords(clusterOn(instance));
   await passSavedRecords(clusterOn("new"));
 
   expect([received, jest.mocked(print).mock.calls]).toEqual([[WEB], []]);
 });
 
+it("keeps those that a new master has received, if it is replaced before it has a launcher", async () => {
+  answerRequests((_request, _params, host) => Promise.reject(new LauncherError(host, "no-launcher", "")));
+  const stdout = `${JSON.stringify(WEB)}\n`;
+  jest.mocked(onHost).mockResolvedValueOnce({ host: "a", status: 0, stdout, stderr: "" });
+  jest.mocked(onHost).mockResolvedValueOnce({ host: "a", status: 0, stdout, stderr: "" });
+  await saveRecords(clusterOn("old"));
+  await passSavedRecords(clusterOn("new"));
+
+  expect(received).toEqual([WEB]);
+});
+
 it("does not trust those of a failed run after a day, and says that they are lost", async () => {
-  await saveRecords(home, clusterOn("old"));
+  await saveRecords(clusterOn("old"));
   jest.spyOn(Date, "now").mockReturnValue(Date.now() + 25 * 3600 * 1000);
   records = undefined;
-  await saveRecords(home, clusterOn("old"));
+  await saveRecords(clusterOn("old"));
 
   expect(await passSavedRecords(clusterOn("new"))).toEqual([]);
   expect(print).toHaveBeenCalledWith(expect.stringContaining("its records are lost"));
-});
-
-it("stops the deploys of that project until the new master has them", async () => {
-  expect(() => refuseInterruptedReplacement(home)).not.toThrow();
-  await saveRecords(home, clusterOn("old"));
-
-  expect(() => refuseInterruptedReplacement(home)).toThrow(/First repeat .* delete .*one-a\.json/);
-  expect(() => refuseInterruptedReplacement(os.tmpdir())).not.toThrow();
-  await passSavedRecords(clusterOn("new"));
-  expect(() => refuseInterruptedReplacement(home)).not.toThrow();
 });

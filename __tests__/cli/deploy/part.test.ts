@@ -111,7 +111,8 @@ it("a deploy of one service shows and changes only the rights of its own role, a
 
   expect(items).toEqual(["change shop-web"]);
   expect(access?.[0]?.detail).toBe("its role gains s3:C, s3:D on *; loses s3:A on *");
-  expect(changes.flatMap(({ action, name }) => (action ? name : []))).toEqual(["shop-web-role/Policy"]);
+  const changed = changes.filter(({ action, metadata }) => action !== undefined && !metadata.isGuard);
+  expect(changed.map(({ name }) => name)).toEqual(["shop-web-role/Policy"]);
 });
 
 it("the first deploy of one service starts those that it needs", async () => {

@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { LocalBackend, TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../../lib";
 import { choiceOf } from "../../../cli/deploy/chosen-services";
+import { lostData } from "../../../cli/deploy/kept-data";
+import { lossText } from "../../../lib/contracts/data-losses";
 import { StackPlanner } from "../../../cli/deploy/plan-stack";
 import type { Session } from "../../../cli/deploy/session";
 import { readStack } from "../../../client/stacks/stack-files";
@@ -74,8 +76,12 @@ async function planOf(application: string, template: Template): Promise<PlannedS
   return planner.completed(runner, await planner.first(runner));
 }
 
+async function refusalOf(template: Template): Promise<string> {
+  return lossText(await lostData(await planVariant(template, {})));
+}
+
 it("gives each application its own advice", async () => {
-  const { output } = await withoutScripts(program("new")).plan();
+  const output = await refusalOf(program("new"));
 
   for (const name of ["staging", "production"])
     expect(output.replace(/\s+/g, " ")).toContain(`${name}: abandonedData: ["${name}-data/volumes/old"]`);
@@ -92,10 +98,6 @@ it("leaves the records of the other application as they are", async () => {
   expect(await project.stack("test").apply("test.plan")).toMatchObject({ code: 0 });
 
   await expect(planOf("production", program("new"))).rejects.toThrow(/^production-db would(?!.*staging)/s);
-  const { code, output } = await withoutScripts(program("new", {}, "")).plan();
-  expect([code, output.match(/\S+-db would|missing now/g)?.sort()]).toEqual([
-    1,
-    expect.arrayContaining(["missing now", "production-db would"]),
-  ]);
-  expect(output).not.toContain("staging-db would");
+  expect((await withoutScripts(program("new", {}, "")).plan()).output).toContain("missing now");
+  expect(await refusalOf(program("new"))).not.toContain("staging-db would");
 });

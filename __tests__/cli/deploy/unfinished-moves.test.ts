@@ -107,7 +107,14 @@ test("a plan lists no destroyed resource of tasks that move away", () => {
   const destroyed = summaryOf(planOf(BOTH, MOVED)).others.filter(({ action }) => action === "destroy");
 
   // These belong to the stack, and go with its last task.
-  expect(destroyed.map(({ name }) => name.split("_")[2])).toEqual(["AgentCheck", "ComposeData", "Links"]);
+  expect(destroyed.map(({ name }) => name.split("_")[2])).toEqual([
+    "AgentCheck",
+    "ComposeData",
+    "DataCheck",
+    "DataGate",
+    "DataMemory",
+    "Links",
+  ]);
 });
 
 test("the progress of a task that moves away neither stops nor removes it", () => {

@@ -7,7 +7,7 @@ import * as https from "node:https";
 import { type AddressInfo, connect, isIPv4, type Server } from "node:net";
 import { join } from "node:path";
 import { decode } from "dns-packet";
-import { proxySites } from "../../../client/cluster/urls";
+import { proxySites } from "../../../lib/contracts/proxy-sites";
 import { checkUrls } from "../../../cli/deploy/url-check";
 import { allowedNetwork, curl, lookUp, type Network } from "../../../cli/deploy/url-check/network";
 import type { Site } from "../../../cli/deploy/url-check/site";

@@ -7,7 +7,7 @@ import { type Block, configurationOf } from "../../support/template";
 function parts(image?: MachineImage, place = {}) {
   const stack = testStack();
   testCluster(stack, { image });
-  const { template, ...rest } = imageParts(configurationOf(stack), "mine", place);
+  const { template, ...rest } = imageParts(configurationOf(stack), "mine", { folder: ".", ...place });
   const { source, ...others } = template as Block;
   return { ...rest, ...others, source: source["amazon-ebs"].node };
 }
@@ -54,6 +54,8 @@ describe("the template for Packer", () => {
   });
 
   it("is refused for a stack without a master", () => {
-    expect(() => imageParts({}, "mine", {})).toThrow("the stack must have a MesosCluster, got no master");
+    expect(() => imageParts({}, "mine", { folder: "." })).toThrow(
+      "the stack must have a MesosCluster, got no master",
+    );
   });
 });

@@ -101,6 +101,19 @@ describe("a command that needs only the state", () => {
 
     expect(masters).toThrow("the synth has failed:\na typo");
   });
+
+  it("leaves out the frames and fields of our error, also in a project that links to the package", () => {
+    removeStacks();
+    write("terraform.blog.tfstate", "");
+    const checks = require.resolve("../../../lib/compose/application-checks");
+    write(
+      "main.js",
+      `require("${checks}").validateNames({ node: { path: "App" } }, { old: {} }, { tree: { value: new Map() }, inactive: [] }, String);`,
+    );
+    write("program", `node --require ${require.resolve("tsx/cjs")} main.js`);
+
+    expect(masters).toThrow(/^the synth has failed:\n.*App: 'services' must .*\n +at .*main\.js.*$/);
+  });
 });
 
 test.each([

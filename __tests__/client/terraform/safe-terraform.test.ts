@@ -9,6 +9,7 @@ import { isProgram } from "../../../client/system/programs";
 import { findOriginal, findProgram, isOnPath } from "../../../client/terminal/find-program";
 import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
+import { shellWord } from "../../../lib/contracts/shell-word";
 
 const TOOLS = join(__dirname, "../../../tools");
 const { bin } = JSON.parse(readFileSync(join(TOOLS, "package.json"), "utf8")) as {
@@ -34,7 +35,7 @@ beforeEach(() => {
   for (const folder of ["linked", "system", "shop"]) mkdirSync(path(folder));
   for (const name of ["terraform", "tofu"] as const)
     symlinkSync(join(TOOLS, bin[name]), path("linked", name));
-  for (const name of ["bash", "ps", "readlink", "script", "sleep"])
+  for (const name of ["bash", "cat", "ps", "readlink", "script", "sleep"])
     symlinkSync(findProgram(name), path("system", name));
   symlinkSync(process.execPath, path("system/node"));
 });
@@ -77,6 +78,32 @@ it("passes on the arguments, input, outputs and exit code of a deploy", () => {
   const run = spawnSync("terraform", ["apply", "--version", "a b"], { ...options(), input: "yes\n" });
 
   expect(run).toMatchObject({ stdout: "yes|apply|--version|a b|", stderr: "failed\n", status: 3 });
+});
+
+it("ends with the output of a script that has failed on a machine, after a long plan and the error", () => {
+  const node = "null_resource.Node";
+  const lines = [
+    `${node}: Creating...`,
+    `${node}: Provisioning with 'remote-exec'...`,
+    `${node} (remote-exec): port 80 is taken; stop nginx`,
+  ];
+  const error = [
+    "╷",
+    "Error: remote-exec provisioner error",
+    "",
+    `  with ${node},`,
+    "  on cdk.tf.json line 3:",
+    "",
+  ]
+    .concat('error executing "./1.sh": Process exited with status 1')
+    .map((line, index) => (index === 0 ? line : `\u001b[31m│\u001b[0m ${line}`));
+  const echo = (some: string[]) => `printf '%s\\n' ${some.map(shellWord).join(" ")}`;
+  install("real/terraform", `${echo(lines)}; printf 'other %s\\n' {1..20000}; ${echo(error)} >&2; exit 1`);
+
+  const { stdout, status } = spawnSync(...onTerminal("terraform", "apply"), options());
+
+  expect(status).toBe(1);
+  expect(stdout.trimEnd().slice(-600)).toMatch(/other 20000.*provisioner error.*stop nginx.*Next:.*again$/s);
 });
 
 it("takes the first Terraform on PATH, past its own copies and a version manager that comes back to it", () => {

@@ -75,7 +75,7 @@ export function isTimedOut({ failed, last }: JobState): boolean {
 
 async function noImage(stack: JobStack, report: Report): Promise<void> {
   // With an unknown name, the simulated Mesos would run a placeholder instead of asking the registry.
-  const change = { image: "registry.example/missing:1" };
+  const change = { image: "registry.example/weaveworksdemos/edge-router:0.1.1" };
   const job = await stack.install("no-image", { change });
   await stack.ask(job);
   const { last } = await stack.reported(job, ({ failed }) => failed, { seconds: 480 });

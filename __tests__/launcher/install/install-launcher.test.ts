@@ -40,10 +40,11 @@ describe("install-launcher on a new master", () => {
     ]);
   });
 
-  it("leaves the unit by which commands and scripts find its folder", async () => {
+  it("names its folder, also for clients of older formats", async () => {
     const master = new Master();
     await master.installLauncher();
 
+    expect(master.files.read(`${UNITS}/mesos-launcher.folder`)).toBe(`${ROOT}\n`);
     const template = master.files.read(`${UNITS}/mesos-task@.service`) ?? "";
     expect([...template.matchAll(/^ExecStart=(\/.*)\/bin\/run-task /gm)].map(([, root]) => root)).toEqual([
       ROOT,

@@ -76,7 +76,7 @@ export class TestMaster implements FirstMaster {
       this.times.set(path, this.clock.now());
     };
     this.put(this.paths.settings, `MASTERS="${MASTERS.join(" ")}"`);
-    this.put(`${this.paths.units}/mesos-task@.service`, "[Service]\nExecStart=/srv/launcher/bin/run-task %i");
+    this.put(`${this.paths.units}/mesos-launcher.folder`, "/srv/launcher\n");
     this.put(`${this.paths.run}/other-file`, "");
     this.plan("2 3 02:00-05:00 UTC");
     this.report([...MASTERS, ...AGENTS]);

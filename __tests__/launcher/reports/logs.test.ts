@@ -1,3 +1,4 @@
+import type { Decision } from "../../../machines/launcher/model/decision";
 import { logText } from "../../../lib/contracts/requests/logs";
 import { ownLines } from "../../../machines/runtime/model/executor-lines";
 import type { GetTasks } from "../../../machines/runtime/model/mesos-json";
@@ -189,10 +190,10 @@ it("the lines of the executor, and the processes that it kills, are left out", (
 
 describe("start-log", () => {
   it("prints the last lines of each record, each after its replica, unless the launcher stands by", async () => {
-    const decisions = {
+    const decisions: Record<string, Decision> = {
       "web-1": "go",
-      "web-2": "standby 10.0.0.5 leads",
-      "web-3": "wait no room",
+      "web-2": { standby: "10.0.0.5 leads" },
+      "web-3": { wait: "no room" },
       "webs-1": "go",
     };
     for (const [replica, decision] of Object.entries(decisions)) {

@@ -1,3 +1,4 @@
+import { writeUpdate } from "../../../machines/launcher/updates/records";
 import { status } from "../../../machines/launcher/commands/reports/status";
 import { tellStatus } from "../../../machines/launcher/commands/reports/tell-status";
 import { LABELS } from "../../../machines/runtime/model/definition";
@@ -60,6 +61,23 @@ describe("status", () => {
     expect(await ask()).toMatchObject([{ out_of_memory: why }]);
     await host.clock.pass(3600);
     expect((await ask())[0]).not.toHaveProperty("out_of_memory");
+  });
+
+  it.each([
+    [1, "it does not start"],
+    [2, undefined],
+  ])("names the cause of a rollback only until the next deploy: %d", async (age, expected) => {
+    host.install(definitionOf(TASK));
+    const generation = Number(TASK.slice(-14)) - age;
+    writeUpdate(host, "web", {
+      generation,
+      before: [],
+      hasServed: true,
+      limitSec: 1,
+      cause: "it does not start",
+    });
+
+    expect((await ask())[0]?.rolled_back).toBe(expected);
   });
 
   it("reports this host's own records when no master answers, unless an answer is required", async () => {
@@ -227,7 +245,7 @@ describe("the status of a replica that runs nowhere", () => {
   });
 
   it("reports a refusal first, and otherwise the step that it waits for", async () => {
-    const decision = "wait 2 agents have not come back to the new leader";
+    const decision = { wait: "2 agents have not come back to the new leader" };
     record(host, TASK, { decision });
     expect(await ask()).toMatchObject([{ why: "2 agents have not come back to the new leader" }]);
 
@@ -268,7 +286,7 @@ describe("tell-status", () => {
     const id = (replica: string) => `${replica}-20260101000000`;
     for (const replica of ["web-1", "web-2", "db-1", "bad-1", "old-1", "far-1", "full-1", "slow-1"])
       host.install(definitionOf(id(replica)));
-    record(host, id("full-1"), { decision: "wait no room" });
+    record(host, id("full-1"), { decision: { wait: "no room" } });
     runs(
       taskJson(id("web-2"), { state: "TASK_STAGING" }),
       taskJson(id("db-1")),

@@ -204,8 +204,8 @@ describe("wait-service", () => {
   };
 
   test.each([
-    "registry.example has no such image or tag: manifest unknown",
-    "registry-1.docker.io needs a login, or has no such image: authentication required",
+    "registry.example has no such image or tag: manifest unknown [image-not-found]",
+    "registry-1.docker.io needs a login, or has no such image: authentication required [image-not-found]",
     "Unexpected HTTP response '404 Not Found' when trying to get the manifest",
   ])("fails at the first pull that ends with: %s", async (message) => {
     pullFails(message);
@@ -219,7 +219,11 @@ describe("wait-service", () => {
 
   test.each([
     ["the registry is busy", "registry.example answers 429: too many requests", 5],
-    ["the image was missing before this wait", "registry.example has no such image or tag", 4],
+    [
+      "the image was missing before this wait",
+      "registry.example has no such image or tag [image-not-found]",
+      4,
+    ],
   ])("continues waiting if %s", async (_, message, failures) => {
     pullFails(message);
     record(host, TASK, { failures: 4 });
@@ -393,7 +397,7 @@ describe("the report of wait-service", () => {
   });
 
   it("has the agents' free resources if the task was never launched, and why it waits for its volumes", async () => {
-    record(host, TASK, { decision: "wait no agent has its volumes" });
+    record(host, TASK, { decision: { wait: "no agent has its volumes" } });
     agents(
       agentJson(1, {
         resources: { cpus: 2, mem: 6144, ports: "[80-80, 31000-32000]" },
@@ -406,7 +410,7 @@ describe("the report of wait-service", () => {
     expect(await report()).toContain(
       "last attempts to run web-1:\n  (nothing is known)\nwhat is free on the agents:\n" +
         "  10.0.1.1: cpus 0.3, mem 144, ports [80-80, 31000-32000] without [80-80]\n" +
-        "  10.0.1.2: cpus 2, mem 2048, ports none without none\nweb-1 waits: no agent has its volumes\nto see more, ",
+        "  10.0.1.2: cpus 2, mem 2048, ports none\nweb-1 waits: no agent has its volumes\nto see more, ",
     );
   });
 

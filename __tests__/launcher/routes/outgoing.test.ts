@@ -2,6 +2,7 @@ import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { amendServices } from "../../../machines/launcher/commands/services/amend-services";
 import { unstartedFile } from "../../../machines/launcher/commands/services/service-files";
 import { handOverFile } from "../../../machines/launcher/hand-over/files";
+import { amendmentFile } from "../../../machines/launcher/model/amendment";
 import { widenRoutes } from "../../../machines/launcher/scaling/apply";
 import { definitionOf, masterState, specOf } from "../support/mesos-state";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
@@ -138,6 +139,31 @@ describe("a new master with the records of the old one", () => {
 
     await fresh.request("end-outgoing", { owner });
     expect([fresh.tornDown, outgoingServices(fresh)]).toEqual([["F-1"], []]);
+  });
+
+  it("leaves the routes to the outgoing service, until the new one takes them", async () => {
+    const line = lineOf("front", { routes: [SHOP] });
+    fresh.processes.run = async () => ({ code: 0, stdout: line, stderr: "" });
+    fresh.files.put(amendmentFile(fresh, "front"), "{}");
+    const spec = specOf({
+      name: "front",
+      replicas: 1,
+      routing: { routes: [{ path: "/", certificate: "none", isPublic: true }] },
+    });
+    const params = { name: "front", generation: 20260102000000, owner, upload: { spec } };
+
+    expect((await fresh.request("install-service", params)).result).toMatchObject({ awaitsRoutes: true });
+    expect(routeLines(fresh)).toEqual([OLD]);
+    expect(fresh.files.read(handOverFile(fresh, "web"))).not.toContain("shop.example");
+
+    await fresh.request("end-outgoing", { owner });
+    expect(routeLines(fresh)).toEqual([line]);
+  });
+
+  it("passes them on to its own successor", async () => {
+    expect((await fresh.request("hand-over", {})).result).toMatchObject([
+      { name: "web", outgoingFrom: owner },
+    ]);
   });
 
   it("keeps it if the stack declares it again", async () => {

@@ -1,3 +1,4 @@
+import type { Uncertified } from "../../../lib/contracts/router";
 import { askLeader } from "../../../machines/launcher/feed/ask-leader";
 import { installRoutes, prepareRoutes } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState, specOf } from "../support/mesos-state";
@@ -48,7 +49,7 @@ describe("the routes of an upload", () => {
     [
       "web: the route * belongs to the task api already",
       () => {
-        const stderr = "accept-routes: web: the route * belongs to the task api already\n";
+        const stderr = "web: the route * belongs to the task api already\n";
         host.processes.run = async () => ({ code: 1, stdout: "", stderr });
       },
     ],
@@ -73,14 +74,16 @@ describe("await-routes", () => {
   const run = () => host.run("await-routes", AWAIT_ROUTES, ["web"]);
 
   /** Only the router of the first agent confirms, after three seconds. */
-  function answer(reasonAt: (seconds: number) => string | undefined = () => undefined): void {
+  function answer(
+    stateAt: (seconds: number) => Omit<Uncertified, "host"> | undefined = () => undefined,
+  ): void {
     jest
       .mocked(askLeader)
       .mockImplementation(async () => ({ confirmed: host.clock.elapsed() < 3 ? [] : ["10.0.1.1"] }));
     host.processes.run = async () => {
-      const reason = reasonAt(host.clock.elapsed());
-      const uncertified = [{ host: "other.org", reason: "it is being ordered" }];
-      if (reason !== undefined) uncertified.push({ host: "web.org", reason });
+      const state = stateAt(host.clock.elapsed());
+      const uncertified: Uncertified[] = [{ host: "other.org", reason: "soon", awaits: "order" }];
+      if (state !== undefined) uncertified.push({ host: "web.org", ...state });
       return printed(JSON.stringify({ uncertified }));
     };
     const routes = ["", "/api"].map((path) => ({ host: "web.org", path, certificate: "automatic" }));
@@ -117,12 +120,12 @@ describe("await-routes", () => {
   });
 
   it.each([
-    ["it is being ordered", 49],
-    ["the routers do not answer at this name yet", 19],
-    ["the authority refuses", 3],
-  ])("reports a missing certificate, and succeeds: %s", async (reason, seconds) => {
+    ["it is being ordered", "order", 49],
+    ["the routers do not answer at this name yet", "routers", 19],
+    ["the authority refuses", undefined, 3],
+  ] as const)("reports a missing certificate, and succeeds: %s", async (reason, awaits, seconds) => {
     host.putShared("names", "web.org\n");
-    answer(() => reason);
+    answer(() => ({ reason, awaits }));
 
     const { code, stderr } = await run();
 
@@ -134,7 +137,7 @@ describe("await-routes", () => {
 
   it("says nothing of a certificate that comes in time", async () => {
     host.putShared("names", "web.org\n");
-    answer((seconds) => (seconds < 10 ? "it is being ordered" : undefined));
+    answer((seconds) => (seconds < 10 ? { reason: "soon", awaits: "order" } : undefined));
 
     expect((await run()).stderr).toBe(SERVED);
   });

@@ -1,3 +1,4 @@
+import { decisionText } from "../../../machines/launcher/model/decision";
 import { readService, type Service } from "../../../machines/launcher/model/declared";
 import { LABELS } from "../../../machines/runtime/model/definition";
 import { MOVING_LABEL } from "../../../machines/runtime/model/framework-info";
@@ -112,7 +113,9 @@ function wholePlan(runs: Run[], setting: Setting = {}): Plan {
 function plan(runs: Run[], setting: Setting = {}) {
   const { decisions, endings, retired } = wholePlan(runs, setting);
   return {
-    decisions: Object.fromEntries([...decisions].map(([definition, decision]) => [definition.id, decision])),
+    decisions: Object.fromEntries(
+      [...decisions].map(([definition, decision]) => [definition.id, decisionText(decision)]),
+    ),
     ended: endings.map(({ task }) => task.framework),
     retired: retired.map((definition) => definition.id),
   };

@@ -68,11 +68,11 @@ describe("the next try of a task", () => {
     [
       "is useless if the image is for another processor",
       "TASK_FAILED",
-      "curl: 'the image is for arm64'",
+      "curl: '[wrong-platform] the image is for arm64'",
       "the image is for arm64",
     ],
     ["is useful after any other failure", "TASK_FAILED", undefined, undefined],
-    ["is useful after any other end", "TASK_KILLED", "the image is for arm64", undefined],
+    ["is useful after any other end", "TASK_KILLED", "[wrong-platform] the image is for arm64", undefined],
   ])("%s", (_, state, message, refusal) => {
     expect(refusalIn({ state, message } as Update)).toEqual(refusal);
   });

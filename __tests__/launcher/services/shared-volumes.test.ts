@@ -73,7 +73,7 @@ describe("a task with a shared volume", () => {
 
     expect([host.started, host.record(id("web-1")).decision]).toEqual([
       [],
-      `wait ${id(replica)} has not ended, and may still use its volumes`,
+      { wait: `${id(replica)} has not ended, and may still use its volumes` },
     ]);
   });
 

@@ -156,7 +156,7 @@ describe("a start", () => {
     host.files.put(`${host.paths.tasks}/db.paused`, "");
     host.state = undefined;
     await host.start(30);
-    expect([host.started, host.record(WEB).decision]).toEqual([[], "wait no leading master answers"]);
+    expect([host.started, host.record(WEB).decision]).toEqual([[], { wait: "no leading master answers" }]);
 
     host.leadBy({});
     await host.pass(2);
@@ -254,7 +254,9 @@ describe("a task that ends", () => {
 
   it("cannot start if its image is for another processor", async () => {
     await host.start();
-    host.update("M-0", "TASK_FAILED", { message: "curl: the image is for arm64, not for amd64'" });
+    host.update("M-0", "TASK_FAILED", {
+      message: "curl: [wrong-platform] the image is for arm64, not for amd64'",
+    });
     await host.pass(1);
 
     expect(host.record(WEB).refusal).toBe("the image is for arm64, not for amd64");
@@ -268,7 +270,7 @@ describe("a further replica", () => {
   it("waits for a first replica that lacks room, for two minutes at most", async () => {
     host.install(definitionOf(DB, {}, TOO_LARGE));
     await host.start(115);
-    expect([host.started, host.record(SECOND).decision]).toEqual([[WEB], "wait db-1 must start first"]);
+    expect([host.started, host.record(SECOND).decision]).toEqual([[WEB], { wait: "db-1 must start first" }]);
 
     await host.pass(10);
     expect(host.started).toEqual([WEB, SECOND]);
@@ -444,9 +446,9 @@ describe("a task with a volume", () => {
   it("waits until its agent says that nothing uses the volume, then fills it, and then starts", async () => {
     executors = [{ id: "db-1-20261201000000" }];
     await host.start(30);
-    expect(host.record(DB).decision).toBe(
-      "wait db-1-20261201000000 has not ended, and may still use its volumes",
-    );
+    expect(host.record(DB).decision).toEqual({
+      wait: "db-1-20261201000000 has not ended, and may still use its volumes",
+    });
 
     executors = [];
     await host.pass(2);
@@ -466,7 +468,7 @@ describe("a task with a volume", () => {
   it("goes on moments after a quick end of the old task", async () => {
     executors = [{ id: "db-1-20261201000000" }];
     await host.start(0.3);
-    expect(host.record(DB).decision).toContain("has not ended");
+    expect(host.record(DB).decision).toEqual({ wait: expect.stringContaining("has not ended") });
     executors = [];
     await host.pass(0.2);
 
@@ -497,7 +499,7 @@ describe("a task with a volume", () => {
   it("starts before all others", async () => {
     await host.start(10);
 
-    expect([host.started, host.record(WEB).decision]).toEqual([[FILL], "wait db-1 must start first"]);
+    expect([host.started, host.record(WEB).decision]).toEqual([[FILL], { wait: "db-1 must start first" }]);
   });
 
   it.each<[string, () => void]>([
@@ -510,7 +512,7 @@ describe("a task with a volume", () => {
     arrange();
     await host.start(10);
 
-    expect([host.started, host.record(DB).decision]).toEqual([[WEB], `wait ${why}`]);
+    expect([host.started, host.record(DB).decision]).toEqual([[WEB], { wait: why }]);
   });
 
   it.each([

@@ -262,7 +262,7 @@ describe("a volume on a host of your own", () => {
       [{ volumes: Array.from({ length: 33 }, () => data) }, "'volumes' must be at most 32, got 33"],
       [
         { volumes: [{ ...data, volume: "data" as unknown as IVolume }] },
-        "'volumes.volume' must be a result of addVolume",
+        "'volumes.volume' must be a Volume or",
       ],
       [
         { volumes: [{ ...data, volume: hostCluster().addVolume("x", { host: NAS }) }] },

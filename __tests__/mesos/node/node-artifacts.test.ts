@@ -139,7 +139,7 @@ describe("artifactsFile", () => {
 
       expect(() => artifactsFile(stack, {}, { mirror: token })).toThrow(
         new Error(
-          "test: 'artifactMirror' must be a literal URL like \"https://mirror.example.com/files\", got a token",
+          "test: 'artifactMirror' must be a literal URL like \"https://mirror.example.com/files\", got a token; give a value that is known at synth",
         ),
       );
     });

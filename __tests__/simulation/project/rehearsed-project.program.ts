@@ -88,6 +88,7 @@ describe("RehearsedProject", () => {
         TF_VAR_private_key_file: project.account.privateKeyFile,
         TF_VAR_aws_key_name: "rehearsal",
         TF_VAR_admin_cidrs: '["127.0.0.0/8"]',
+        TF_VAR_simulated_shell: "true",
         TF_VAR_ssh_port: String(project.account.sshPort),
       },
     });

@@ -81,7 +81,7 @@ describe("serviceStatus", () => {
         JSON.stringify({ ...NEW_RECORD, ...changes }),
       );
     record("down", { state: "ENDED" });
-    record("elsewhere", { decision: "standby 10.0.0.5 leads" });
+    record("elsewhere", { decision: { standby: "10.0.0.5 leads" } });
 
     expect(await serviceStatus(rehearsal)).toEqual([
       { service: "huge-1", state: "-", unit: "active", launcher: "master", agent: "" },

@@ -4,7 +4,6 @@ import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../../command-line/deploy-options";
 import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
-import { dataRecords } from "../../deploy/kept-data";
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { buildsAndChecks } from "../../deploy/prepare-first";
 import { hostOf } from "../../../client/cluster/nodes";
@@ -74,8 +73,7 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   // To refuse edits now would leave the services down.
   const checked = { edits: { withEdits: true, movesData: true } };
   try {
-    for (const runner of runners)
-      await makingRoom(await project.cluster(), deploy(runner, checked, scopeOf(runner)));
+    for (const runner of runners) await makingRoom(await project.cluster(), deploy(runner, checked, {}));
   } catch (error) {
     progress(`the data is in its volumes; to start the services with it, run: npx ${COMMAND} deploy`);
     throw error;
@@ -83,14 +81,9 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
 }
 
-/** A new record of the data has nothing to compare, so Terraform does not refuse the plan. */
-function scopeOf({ template }: StackRunner): PlanScope {
-  return { replaced: dataRecords(template) };
-}
-
 /** Checks the plan and the agents, and builds the images. If one of these failed later, the services would stay down. */
 async function prepare(runner: StackRunner, edits: EditOptions): Promise<void> {
-  const targets = await runner.withPlan(scopeOf(runner), async (planned) => {
+  const targets = await runner.withPlan({}, async (planned) => {
     await checkPlan(planned, edits);
     return buildsAndChecks(planned);
   });
@@ -129,13 +122,17 @@ function hasOwnVolumes({ volumes = [] }: ReplicaStatus): boolean {
   return volumes.some(({ path }) => path !== IMAGE_VOLUMES_PATH);
 }
 
-/** Deploys the stack of the cluster, but none of its services. */
+/** Deploys the stack of the cluster, and the others that have volumes, but none of their services. */
 async function createVolumes(project: DeployedProject, edits: EditOptions): Promise<void> {
-  const runner = StackRunner.open(project.folder, project.stack);
-  const offers = offersIn(runner.template);
-  if (offers.length === 0)
+  const stacks = new Set([project.stack, ...declaredTasks(project).map(({ stack }) => stack)]);
+  const runners = [...stacks].map((stack) => StackRunner.open(project.folder, stack));
+  if (runners.every(({ template }) => offersIn(template).length === 0))
     throw new Error(`the stack ${project.stack} has no volumes; name the one that has with --stack`);
-  await deploy(runner, { edits }, { targets: runner.hasServices ? offers : [] });
+  for (const runner of runners) {
+    const offers = offersIn(runner.template);
+    if (offers.length > 0 || !runner.hasServices)
+      await deploy(runner, { edits }, { targets: runner.hasServices ? offers : [] });
+  }
 }
 
 async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanScope): Promise<void> {

@@ -7,7 +7,7 @@ import {
   lossText,
   recordedServices,
 } from "../../../lib/contracts/data-losses";
-import { dataRecords, lostData } from "../../deploy/kept-data";
+import { hasDataRecord, lostData } from "../../deploy/kept-data";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
 import { allResourcesOf } from "../../../client/stacks/template";
 import { StackRunner } from "../../../client/terraform/stack-runner";
@@ -28,11 +28,10 @@ export async function recordedTasks(
   const tasks: DeclaredTask[] = [];
   for (const stack of new Set(declared.map((task) => task.stack))) {
     const runner = StackRunner.open(project.folder, stack);
-    const replaced = dataRecords(runner.template);
-    if (replaced.length === 0) continue;
+    if (!hasDataRecord(runner.template)) continue;
     if (stack !== project.stack) await createVolumes();
     const [losses, removed] = await runner.withPlan(
-      { replaced },
+      {},
       async (planned) => [await lostData(planned), removedVolumes(planned.plan ?? {})] as const,
     );
     const others = losses.filter(

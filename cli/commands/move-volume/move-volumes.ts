@@ -3,7 +3,11 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
-import { allowingSources, volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
+import {
+  allowingSources,
+  declaredVolumes,
+  volumeNamed,
+} from "../../../client/cluster/volumes/deployed-volumes";
 import { makeSnapshot, newestSnapshot } from "../../../client/cluster/volumes/snapshots";
 import { askVolumes, noteBackups } from "../../../client/cluster/volumes/volume-states";
 import { holdingVolumes } from "../../../client/cluster/volumes/volume-lock";
@@ -23,26 +27,52 @@ export interface MoveOptions extends ApplyOptions {
 
 /** @throws Error if the program's edit is refused, or a step fails; the next call continues */
 export function moveVolumes(options: MoveOptions): Promise<void> {
-  return inSteps("move-volume", options, async (steps) => {
-    const find = async () => movesOf(steps.cluster.volumes ?? [], steps.home.template, await steps.state());
-    let moves = await find();
-    if (moves.length === 0) {
+  const work = async (steps: Steps) => {
+    const pending: Steps[] = [];
+    for (const one of [steps, ...steps.others]) if ((await movesIn(one, steps)).length > 0) pending.push(one);
+    if (pending.length === 0) {
       progress("every volume is on the agent that the program names; deploying what is left");
       return steps.deployAll();
     }
-    const lost = await lostFolders(steps.cluster, moves, options);
-    if (lost.length > 0) {
-      const planned = await plan(steps, moves);
-      const loss = `These volumes will be EMPTY until you restore a backup: ${lost.join(", ")}.`;
-      await steps.ask(planned, [loss], "Go on without their data?");
-      await steps.apply(planned);
-    } else {
-      if (await addAgents(steps, moves)) moves = await find();
-      await carry(steps, moves);
-    }
+    if (pending[0] !== steps) await deployMachines(steps);
+    const moves: Move[] = [];
+    for (const one of pending) moves.push(...(await moveAll(one, () => movesIn(one, steps), options)));
     await steps.deployOthers();
     print(`done; ${moves.map(({ from, to }) => `${from.name} is on ${to}`).join(", ")}`);
-  });
+  };
+  return inSteps("move-volume", options, work, true);
+}
+
+/** The moves of one stack. The state of the cluster's stack has the machines. */
+async function movesIn(steps: Steps, ofCluster: Steps): Promise<Move[]> {
+  const { volumes = [], name } = steps.cluster;
+  if (steps !== ofCluster && declaredVolumes(steps.home.template, name).length === 0) return [];
+  const machines =
+    steps === ofCluster ? [] : (await ofCluster.state()).filter(({ type }) => type === "aws_instance");
+  return movesOf(volumes, steps.home.template, [...(await steps.state()), ...machines]);
+}
+
+/** Deploys the cluster's stack, from which another stack learns of the new agent. */
+async function deployMachines(steps: Steps): Promise<void> {
+  const planned = await steps.plan();
+  refuseRemovedMachines(planned.plan);
+  await steps.ask(planned, [], `Deploy ${steps.home.name} first?`);
+  await steps.apply(planned);
+}
+
+async function moveAll(steps: Steps, find: () => Promise<Move[]>, options: MoveOptions): Promise<Move[]> {
+  let moves = await find();
+  const lost = await lostFolders(steps.cluster, moves, options);
+  if (lost.length > 0) {
+    const planned = await plan(steps, moves);
+    const loss = `These volumes will be EMPTY until you restore a backup: ${lost.join(", ")}.`;
+    await steps.ask(planned, [loss], "Go on without their data?");
+    await steps.apply(planned);
+  } else {
+    if (await addAgents(steps, moves)) moves = await find();
+    await carry(steps, moves);
+  }
+  return moves;
 }
 
 /** @throws Error if an old agent does not answer, unless that holds for all, and their folders may start empty */

@@ -1,6 +1,5 @@
 /** Decides which volumes move, and how. */
-import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
-import { type DeployedVolume, volumesIn } from "../../../client/cluster/volumes/deployed-volumes";
+import { declaredVolumes, type DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { listOf, referenceOf, resourcesOf, type Template } from "../../../client/stacks/template";
 import { type StateResource, tagOf } from "../../../client/terraform/plan";
 
@@ -31,12 +30,11 @@ export function movesOf(
   template: Template,
   state: readonly StateResource[],
 ): Move[] {
-  const key = `${VOLUMES_OUTPUT}${volumes[0]?.cluster}`;
-  const declared = volumesIn({ [key]: template.output?.[key] ?? { value: {} } }, []);
+  const declared = declaredVolumes(template, volumes[0]?.cluster);
   const values = new Map(state.map((one) => [one.address, one.values]));
   return volumes.flatMap((from) => {
     const to = declared.find(({ name }) => name === from.name);
-    if (to === undefined) return [];
+    if (to === undefined || to.stack !== from.stack) return [];
     const record = referenceOf(to.id);
     const stored = state.find(({ address }) => address === record);
     if (!isPending(from, to, stored)) return [];
@@ -55,7 +53,7 @@ export function movesOf(
       agent: listOf(args?.depends_on)
         .map(String)
         .filter((one) => one.startsWith("null_resource.")),
-      lacksMachine: to.machine !== undefined && machine === undefined,
+      lacksMachine: to.machine !== undefined && machine === undefined && to.stack === undefined,
       lacksDisk: from.disk !== undefined && disk === undefined,
     };
   });

@@ -4,7 +4,7 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { portStates } from "../../../client/cluster/published-ports";
 import { askReplicas } from "../../../client/cluster/replicas";
 import { askRouters, type RouterReport, routeStates } from "../../../client/cluster/routes";
-import { isAwsInstance, proxySites, urlsOf } from "../../../client/cluster/urls";
+import { isAwsInstance, urlsOf } from "../../../client/cluster/urls";
 import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
 import { COMMAND, IS_SHOP_ALIAS, print, progress } from "../../../client/terminal/print";
@@ -15,6 +15,7 @@ import { serviceThrough } from "../../../client/cluster/monitoring/ask-service";
 import { nodeNames, serviceHost } from "../../../client/cluster/nodes";
 import { forwardPort } from "../../../client/cluster/ssh/forward-port";
 import { firstToAnswer } from "../../../client/cluster/ssh/run";
+import { proxySites } from "../../../lib/contracts/proxy-sites";
 
 export const command: Command = new Command("open")
   .description("Print the URLs of the application's routes.")

@@ -79,17 +79,24 @@ export function chooseHostCluster(
 /** The cluster as a deploy would leave it. The `id` of each volume is still the reference to its record. */
 export async function declaredCluster(
   project: string,
-  { output, home }: ChosenCluster,
+  { output, home, users }: ChosenCluster,
   options: RecoverOptions,
 ): Promise<DeployedCluster> {
   const folder = resolve(stackFolder(project, home));
   const template = readStack(folder);
   const variables = variableArguments(project, template, options);
   const key = `${VOLUMES_OUTPUT}${output.name}`;
+  const stacks = [home, ...users]
+    .map((name) => resolve(stackFolder(project, name)))
+    .map((one) => ({ folder: one, template: readStack(one) }));
   const [known, volumes] = withValues(
     [
       { ...output, key_file: options.key === undefined ? output.key_file : resolve(options.key) },
-      { [key]: template.output?.[key] ?? { value: {} } },
+      {
+        [key]: {
+          value: Object.assign({}, ...stacks.map((one) => one.template.output?.[key]?.value)) as object,
+        },
+      },
     ] as const,
     template,
     (name) => variableValue(name, template, variables),
@@ -101,7 +108,7 @@ export async function declaredCluster(
       `the hosts and their logins must be known before the deploy, got ${unknown}; set that variable, or put the value into your program`,
     );
   const cluster = clusterOf(known, folder, volumes);
-  const uploads = declaredUploads(template, folder);
+  const uploads = stacks.flatMap((one) => declaredUploads(one.template, one.folder));
   return withKeyAgents({
     ...cluster,
     volumes: cluster.volumes?.map((volume) => ({

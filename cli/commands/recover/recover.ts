@@ -19,7 +19,14 @@ import { chooseHostCluster, declaredCluster, readTemplates, refuseUnsetVariables
 import { askOldHost, blockVolumes, endRecovery, surveyVolumes } from "./hosts";
 import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
 import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
-import { exceedsRecovery, forgetLostSecret, lostResources, setUpTargets, withBlocks } from "./resources";
+import {
+  backupJobs,
+  exceedsRecovery,
+  forgetLostSecret,
+  lostResources,
+  setUpTargets,
+  withBlocks,
+} from "./resources";
 import { describeSource, restoreVolumes, type Source, sourceOf, startRestored, withBackup } from "./sources";
 
 /** @throws Error if the recovery is refused, or a step fails */
@@ -59,8 +66,10 @@ class Recovery {
     for (const runner of runners)
       this.states.set(runner, existingResources({ prior_state: await runner.state<Plan["prior_state"]>() }));
     const { contents, hasBegun } = await surveyVolumes(cluster);
-    const own = this.stateOf(runners[0]).filter((one) => one.cluster === cluster.name);
-    const losses = lossesOf(cluster, own, answers, contents);
+    const [own = [], ...others] = runners.map((runner) =>
+      this.stateOf(runner).filter((one) => one.cluster === cluster.name),
+    );
+    const losses = lossesOf(cluster, [...own, ...others.flat()], answers, contents);
     const { blank, lost, adopted } = losses;
     for (const name of [...(options.backup?.keys() ?? []), ...(options.startEmpty ?? [])])
       if (!lost.some((one) => one.name === name)) warn(`${name} is not lost, so it stays as it is`);
@@ -159,16 +168,21 @@ class Recovery {
 
   private async restore(sources: readonly Source[], launchers: readonly string[]): Promise<void> {
     const { session, cluster, options } = this;
-    const [[home], { signal }] = [this.runners, session.stop];
-    progress(`${home.name}: setting up the hosts, without the services`);
-    const planned = await home.plan(false, signal, [
-      ...setUpTargets(home.template, cluster),
-      ...sources.flatMap(({ jobs }) => jobs),
-    ]);
-    const asks = exceedsRecovery(planned);
-    if (asks || options.verbose) await showPlan(planned, options);
-    if (asks) await confirm(`Deploy this part of ${home.name}?`, options, signal);
-    if (planned.plan !== undefined) await applyPlan(session, home, planned, options);
+    const { signal } = session.stop;
+    for (const runner of this.runners) {
+      const { name, template } = runner;
+      const jobs = sources.flatMap(({ volume, jobs: all }) =>
+        all.length > 0 ? backupJobs(template, volume) : [],
+      );
+      const targets = [...setUpTargets(template, cluster), ...jobs];
+      if (targets.length === 0) continue;
+      progress(`${name}: setting up the hosts, without the services`);
+      const planned = await runner.plan(false, signal, targets);
+      const asks = exceedsRecovery(planned);
+      if (asks || options.verbose) await showPlan(planned, options);
+      if (asks) await confirm(`Deploy this part of ${name}?`, options, signal);
+      if (planned.plan !== undefined) await applyPlan(session, runner, planned, options);
+    }
     const found: Source[] = [];
     for (const source of sources)
       found.push(source.jobs.length > 0 ? await withBackup(cluster, source, options) : source);

@@ -26,7 +26,7 @@ export async function restoreDisk(
         `To keep it, first run: npx ${COMMAND} backup ${name}. Then add --accept`,
     );
   }
-  const runner = StackRunner.open(project.folder, project.stack).withEnvironment(
+  const runner = StackRunner.open(project.folder, volume.stack ?? project.stack).withEnvironment(
     allowingLoss([volume], snapshot),
   );
   await holdingVolume(cluster, volume, { kind: "restore" }, (held) =>

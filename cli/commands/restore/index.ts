@@ -1,6 +1,10 @@
 import { existsSync } from "node:fs";
 import { Command, Option } from "commander";
-import { deployedProject, owningMachines, synthesizedProject } from "../../../client/cluster/chosen-cluster";
+import {
+  deployedProject,
+  requireOwnMachines,
+  synthesizedProject,
+} from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { type DeployedVolume, volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { usersOf } from "../../../client/cluster/volumes/volume-users";
@@ -63,7 +67,7 @@ async function run(name: string | undefined, id: string | undefined, options: Re
     return command.error(
       "error: missing required argument 'volume'; --list shows the volumes and their backups",
     );
-  const project = id?.startsWith("snap-") ? owningMachines(synthesizedProject(options)) : deployedProject();
+  const project = id?.startsWith("snap-") ? synthesizedProject(options) : deployedProject();
   return restore(project, name, id, options);
 }
 
@@ -80,6 +84,7 @@ export async function restore(
 ): Promise<void> {
   const cluster = await project.cluster();
   const volume = volumeNamed(cluster, name);
+  if (backup?.startsWith("snap-") && volume.stack === undefined) requireOwnMachines(cluster);
   provideUploads(project, volume, options);
   const services = await servicesOf(cluster, volume);
   const target = { cluster, volume, services };

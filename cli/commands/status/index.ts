@@ -60,6 +60,7 @@ and it shows agents by their addresses instead of their names.
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
   damaged          the damaged files that its service needs on that master
+  rolled_back      the cause, if its last update was rolled back
   left_by          the stack that it has left, if no other has taken it over
   mesos            its tasks, each with framework, state, declared, healthy,
                    started, agent, reachable, address, and well (true if all is

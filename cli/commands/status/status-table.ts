@@ -75,6 +75,7 @@ export function statusLines(
   const remarks = [
     ...absenceLines(words, replicas),
     ...unservedLines(replicas),
+    ...rollbackLines(replicas),
     ...memoryLines(replicas),
     ...unreachableLines(replicas),
     ...others,
@@ -130,6 +131,14 @@ function unservedLines(replicas: readonly ReplicaStatus[]): string[] {
       (replica) =>
         `${replicaName(replica)} has exited with 0, and serves no requests; to run it again: npx ${COMMAND} restart ${replica.service}`,
     );
+}
+
+/** Services whose last update has failed, perhaps after its deploy had ended: a line for each cause. */
+function rollbackLines(replicas: readonly ReplicaStatus[]): string[] {
+  return [...new Set(replicas.flatMap(({ rolled_back: cause }) => cause ?? []))].map((cause) => {
+    const services = new Set(replicas.filter((one) => one.rolled_back === cause).map((one) => one.service));
+    return `${[...services].join(", ")}: back at the previous version, because ${cause}; see: npx ${COMMAND} events`;
+  });
 }
 
 /** Replicas that run again after they have run out of memory. */

@@ -1,5 +1,10 @@
 import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
-import { isSuccessLine, type StepEvent, withEventTexts } from "../../../lib/contracts/step-events";
+import {
+  commandsAfter,
+  isSuccessLine,
+  type StepEvent,
+  withEventTexts,
+} from "../../../lib/contracts/step-events";
 import { COMMAND } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
@@ -113,16 +118,9 @@ function endOf(lines: readonly string[], detail: readonly string[]): { exitCode:
 }
 
 function commandsFor({ kind, name }: Role, events: readonly StepEvent[]): string[] {
-  const word = shellWord(name);
-  if (events.some(({ failure }) => failure && "hasOldAgents" in failure)) return ["renew"];
-  // without a verdict, it has not reached the launcher, and neither would these commands
-  const hasRun = events.some(({ failure }) => failure !== undefined);
-  // the last lines are now those of the previous version; a rehearsal keeps no older ones
-  const wasUndone = events.some(({ rollsBack }) => rollsBack);
-  const since = wasUndone && !process.env[SIMULATED_VARIABLE] ? " --since 30m" : "";
-  if (kind === "service" || kind === "job")
-    return hasRun ? [`logs ${word}${since}`, `events ${word}`, "status"] : [];
+  const ofTask = commandsAfter(events, !process.env[SIMULATED_VARIABLE]);
+  if (ofTask.length > 0 || kind === "service" || kind === "job") return ofTask;
   // ssh knows the agents of a group only by their number in the whole cluster
   if (kind === "image" || kind === "upload" || /^agent-\w+-\d+$/.test(name)) return [];
-  return [`ssh ${kind === "cluster" ? "master-1" : word} sudo /opt/cdktf-mesos/bin/node-status`];
+  return [`ssh ${kind === "cluster" ? "master-1" : shellWord(name)} sudo /opt/cdktf-mesos/bin/node-status`];
 }

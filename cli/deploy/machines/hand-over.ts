@@ -3,26 +3,26 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { writeWhole } from "../../../client/system/write-whole";
-import { HAND_OVER_FOLDER, type HandOver } from "../../../lib/contracts/hand-over-format";
+import {
+  HAND_OVER_FOLDER,
+  type HandOver,
+  SAVED_RECORDS_MS,
+  savedRecordsFile,
+} from "../../../lib/contracts/hand-over-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
-import { onEach, onHost } from "../../../client/cluster/ssh/run";
+import { onHost } from "../../../client/cluster/ssh/run";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** Records on this computer, while no master has them. */
 interface Saved {
-  /** The real path of the project whose command has saved them. */
-  readonly project: string;
   /** The instance ids of the masters that had them. */
   readonly masters: readonly string[];
-  /** In milliseconds since 1970. */
+  /** In milliseconds since 1970. A condition of the stack reads it too. */
   readonly savedAt: number;
   readonly records: readonly HandOver[];
 }
-
-/** After a failed replacement, the old master goes on, and its saved records become too old to trust. */
-const VALID_MS = 24 * 3600 * 1000;
 
 const LOST =
   "no old master answers, so its records are lost: completed and stopped services start again, scales end, and jobs wait for their " +
@@ -36,14 +36,9 @@ const RECEIVE =
 /**
  * Saves the records of a cluster that is about to lose all its masters. They start no more runs of jobs afterwards.
  *
- * @param project its folder
  * @param stop stops services for the replacement; those do not count as stopped by hand
  */
-export async function saveRecords(
-  project: string,
-  cluster: DeployedCluster,
-  stop?: () => Promise<void>,
-): Promise<void> {
+export async function saveRecords(cluster: DeployedCluster, stop?: () => Promise<void>): Promise<void> {
   const before = await askRecords(cluster);
   await stop?.();
   if (before?.some(({ job }) => job !== undefined))
@@ -57,8 +52,7 @@ export async function saveRecords(
     ...(earlier !== undefined && hasNewMasters(cluster, earlier) ? earlier.records : []),
     ...last.map((one) => ({ ...one, pausedAt: stops.get(one.name) })),
   ];
-  const own = { project: fs.realpathSync(project), masters: idsOf(cluster) };
-  const saved: Saved = { ...own, savedAt: Date.now(), records };
+  const saved: Saved = { masters: idsOf(cluster), savedAt: Date.now(), records };
   writeWhole(savedFile(cluster), JSON.stringify(saved), { mode: 0o600, flush: true });
 }
 
@@ -77,22 +71,6 @@ export async function passSavedRecords(cluster: DeployedCluster): Promise<string
 }
 
 /**
- * A deploy would give a new master its tasks without the records, so finished work would run again.
- *
- * @throws Error if a project has saved records that no new master has taken
- */
-export function refuseInterruptedReplacement(project: string): void {
-  const names = fs.existsSync(savedFolder()) ? fs.readdirSync(savedFolder()) : [];
-  const files = names.filter((name) => name.endsWith(".json")).map((name) => path.join(savedFolder(), name));
-  const file = files.find((one) => readSaved(one)?.project === fs.realpathSync(project));
-  if (file === undefined) return;
-  throw new Error(
-    "the replacement of a master was interrupted, so a deploy could run completed steps again and start stopped services. First repeat " +
-      `that replace or renew command. If the old master is still there, or to deploy without its records, delete ${shellWord(file)}`,
-  );
-}
-
-/**
  * Gives all masters the records of those that were not replaced. These need them too, or the deploy would start what was stopped.
  *
  * @returns the names of their services and jobs
@@ -105,15 +83,24 @@ export async function copyRecords(cluster: DeployedCluster): Promise<string[]> {
 /** Undefined if no master answers. It includes the records of an earlier replacement that no deploy has used yet. */
 async function askRecords(cluster: DeployedCluster, isLast?: boolean): Promise<HandOver[] | undefined> {
   const answers = await mastersOf(cluster).each("hand-over", { isLast });
-  // A new master has no launcher yet.
-  const usable = answers.filter(({ error }) => error === undefined || error.code === "no-launcher");
-  const hosts = usable.map(({ host }) => host);
-  const kept = await onEach(cluster, hosts, `sudo sh -c 'cat ${HAND_OVER_FOLDER}/*' 2>/dev/null; true`);
-  if (kept.every(({ status }) => status !== 0)) return undefined;
-  return usable.flatMap(({ result = [] }, index) => [
-    ...(kept[index]?.stdout.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as HandOver),
-    ...result,
-  ]);
+  const asked = await Promise.all(
+    answers.map(({ host, result, error }) =>
+      error?.code === "no-launcher" ? sentTo(cluster, host) : result,
+    ),
+  );
+  return asked.some(Boolean) ? asked.flatMap((records) => records ?? []) : undefined;
+}
+
+/** The records that a new master has received, while it has no launcher yet. Undefined if it does not answer. */
+async function sentTo(cluster: DeployedCluster, host: string): Promise<HandOver[] | undefined> {
+  const { status, stdout } = await onHost(
+    cluster,
+    host,
+    `sudo sh -c 'cat ${HAND_OVER_FOLDER}/*' 2>/dev/null; true`,
+  );
+  return status === 0
+    ? (stdout.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as HandOver)
+    : undefined;
 }
 
 /** Of several records with one name, the last counts. */
@@ -140,14 +127,9 @@ function hasNewMasters(cluster: DeployedCluster, { masters }: Saved): boolean {
 
 function readSaved(file: string): Saved | undefined {
   const saved = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Saved) : undefined;
-  return saved !== undefined && Date.now() - saved.savedAt < VALID_MS ? saved : undefined;
+  return saved !== undefined && Date.now() - saved.savedAt < SAVED_RECORDS_MS ? saved : undefined;
 }
 
-/** A new master keeps its address, and another cluster with the same name has another one. */
-function savedFile({ name, masters }: DeployedCluster): string {
-  return path.join(savedFolder(), `${name}-${masters[0]}.json`);
-}
-
-function savedFolder(): string {
-  return path.join(os.homedir(), ".cdktf-mesos/hand-over");
+function savedFile({ name = "", masters }: DeployedCluster): string {
+  return path.join(os.homedir(), savedRecordsFile(name, masters[0] ?? ""));
 }

@@ -25,6 +25,7 @@ import { refuseLostData } from "../kept-data";
 import { askAgents, askMasters, summarize } from "../summary";
 import { isOfTask } from "../summary/tasks";
 import { editedServices, type EditOptions, effectLines, refuseEdits } from "./other-edits";
+import { REPLACING } from "../../../lib/contracts/terraform-names";
 
 /** A stack with machines, and those that differ from what it declares. */
 export class MachineStack {
@@ -38,6 +39,8 @@ export class MachineStack {
     cluster: DeployedCluster,
     edits: EditOptions,
   ): Promise<MachineStack> {
+    // for all further plans of this command, also those of other stacks
+    process.env[`TF_VAR_${REPLACING}`] = "true";
     const addresses = await runner.read("state", "list");
     const instances = addresses.filter((address) => /^(?:module\..+\.)?aws_instance\./.test(address));
     const allowed = runner.withEnvironment(allowingLoss(foldersOnAws(cluster)));

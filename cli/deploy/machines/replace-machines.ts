@@ -23,7 +23,13 @@ export async function replaceMachines(
   const cluster = await project.cluster();
   const names = machines.map(({ name }) => name);
   await refuseLostBackups(cluster, names);
-  const services = machines.some(isMaster) ? otherStacks(project).filter((one) => mayUse(one, cluster)) : [];
+  // Only its own stack attaches a disk to the new machine.
+  const withDisks = cluster.volumes
+    ?.filter(({ machine = "" }) => names.includes(machine))
+    .map((one) => one.stack);
+  const services = (machines.some(isMaster) || withDisks?.some(Boolean) ? otherStacks(project) : []).filter(
+    (one) => withDisks?.includes(one.name) || (machines.some(isMaster) && mayUse(one, cluster)),
+  );
   // With edits, a stack may need outputs that only the replacement deploys, so it cannot be planned yet.
   if (!stack.edits.withEdits)
     for (const other of services) await other.withPlan({}, (planned) => checkPlan(planned, stack.edits));
@@ -34,14 +40,10 @@ export async function replaceMachines(
     machines: names,
     acceptLoss,
     replace: (folders, before) =>
-      stack.replace(
-        machines,
-        folders,
-        losesAllMasters ? () => saveRecords(project.folder, cluster, before) : before,
-      ),
+      stack.replace(machines, folders, losesAllMasters ? () => saveRecords(cluster, before) : before),
   });
-  if (!machines.some(isMaster)) return;
-  const kept = await (losesAllMasters ? passSavedRecords : copyRecords)(await project.cluster());
+  const handOver = losesAllMasters ? passSavedRecords : copyRecords;
+  const kept = machines.some(isMaster) ? await handOver(await project.cluster()) : [];
   await stack.deployTasks(kept);
   for (const other of services) await applyKeepingMachines(other, {}, { ...ALREADY_CHECKED, kept });
 }

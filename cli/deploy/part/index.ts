@@ -99,7 +99,9 @@ export async function planPart(
   const hasWork = scope.targets.length > 0 && (scope.replaced.length > 0 || planned.plan !== undefined);
   const part = hasWork ? await runner.planVariant(template, scope, signal) : { ...planned, plan: undefined };
   const applied = new Set(addressesOf(...changesOf(part.plan ?? {}, template)));
-  const rest = changes.filter(({ action, address }) => action !== undefined && !applied.has(address));
+  const rest = changes.filter(
+    ({ action, address, metadata }) => action !== undefined && !metadata.isGuard && !applied.has(address),
+  );
   const names = [...new Set(waiting.map(({ name }) => name))];
   const pending =
     names.length > 0 || rest.length === 0 || (!starts && included.length > 0)

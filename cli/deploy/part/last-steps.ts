@@ -1,6 +1,6 @@
 /** A Compose service may leave the wait for its health to the last step of its application, which a part of a stack may lack. */
 import { type Block, changeSteps, stepInput } from "../../../client/stacks/template";
-import { type Change, isTainted, resourcesOf } from "../summary/changes";
+import { type Change, resourcesOf } from "../summary/changes";
 import { isInstalled, type Job } from "../summary/tasks";
 import type { StackPart } from "./stack-part";
 
@@ -39,7 +39,7 @@ export function addLastSteps(
     const triggers = copy.block?.triggers as Block;
     const own = steps.filter(({ id }) => String(triggers.updated).includes(id));
     const awaited = own.filter((one) => deferring.includes(one));
-    const isUnfinished = isTainted(last) || last.action === "create";
+    const isUnfinished = last.isTainted || last.action === "create";
     if (!awaited.some((one) => isUnfinished || isInstalled(one) || replaced.includes(one.resource.address)))
       return [];
     // With this trigger, the next deploy of all services runs the step again.

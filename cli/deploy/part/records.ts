@@ -2,14 +2,14 @@
 import { RECORD_KEY, recordedServices, recordText } from "../../../lib/contracts/data-losses";
 import { allResourcesOf, metadataOf, type Template } from "../../../client/stacks/template";
 import type { Change } from "../summary/changes";
+import { sha256 } from "../../../lib/contracts/hash";
 
-/** A copy of a stack whose records refuse nothing, or undefined if none of them would. */
+/** A copy of a stack whose records of variables refuse nothing, or undefined if none of them would. */
 export function withoutRefusals(whole: Template): Template | undefined {
   const metadata = metadataOf(whole);
   const refusing = (template: Template) =>
     allResourcesOf(template).filter(
-      ({ address, args }) =>
-        args.lifecycle && (isDataRecord(args.input) || metadata.get(address)?.variablesOf),
+      ({ address, args }) => args.lifecycle && metadata.get(address)?.variablesOf,
     );
   if (refusing(whole).length === 0) return undefined;
   const copy = structuredClone(whole);
@@ -18,24 +18,24 @@ export function withoutRefusals(whole: Template): Template | undefined {
 }
 
 /**
- * Keeps the entries of all other tasks in the record of data. `refuseLostData` takes the place of its condition.
+ * Keeps the entries of all other tasks in the record of data.
  *
  * @param block that of any resource; it is changed if it is that record
  * @param names the tasks of its cluster that the deploy installs or removes
+ * @param check the block of the resource that checks the record of that cluster
  */
 export function limitDataRecord(
   block: Record<string, unknown>,
   { before }: Change,
   names: readonly string[],
+  check: Record<string, unknown> = {},
 ): void {
-  const { input } = block;
-  if (!isDataRecord(input)) return;
-  const merged = (list: "services" | "removed") => [
-    ...recordedServices(input, list).filter(({ task }) => names.includes(task)),
-    ...recordedServices(before?.input, list).filter(({ task }) => !names.includes(task)),
-  ];
-  block.input = { [RECORD_KEY]: recordText(merged("services"), merged("removed")) };
-  delete block.lifecycle;
+  const declared = recordedServices(block.input);
+  if (declared.length === 0) return;
+  const text = recordText([
+    ...declared.filter(({ task }) => names.includes(task)),
+    ...recordedServices(before?.input).filter(({ task }) => !names.includes(task)),
+  ]);
+  block.input = { [RECORD_KEY]: text };
+  check.triggers_replace = { hash: sha256(text) };
 }
-
-const isDataRecord = (input: unknown): boolean => recordedServices(input).length > 0;

@@ -18,7 +18,7 @@ import {
   stepInput,
   type Template,
 } from "../../../client/stacks/template";
-import { type Change, isTainted, triggersOf } from "../summary/changes";
+import { type Change, triggersOf } from "../summary/changes";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
 import { limitDataRecord } from "./records";
@@ -106,12 +106,17 @@ export function stackPart(
     const removed = leaving.flatMap(({ name, teardown }) =>
       teardown.cluster === change.cluster ? name : [],
     );
-    limitDataRecord(block, change, [...names, ...removed]);
+    const check = changes.find((one) => one.cluster === change.cluster && one.metadata.checksData);
+    limitDataRecord(block, change, [...names, ...removed], blocks.get(check?.address ?? ""));
     if (hasPending && amendments) limitAmendments(block, change, amendments, names);
     if (hasPending && declaresAliases) limitAliases(block, included);
     if (leaving.some(({ teardown }) => teardown === change)) limitBuilds(block, images.filter(isUsed));
     else limitTeardown(block, change, names);
   }
+  // The gate of the data depends on the whole stack, and would bring along the variables of other applications.
+  for (const [address, block] of blocks)
+    if (metadata.get(address)?.isGuard)
+      block.depends_on &&= listOf(block.depends_on).filter((one) => blocks.has(String(one)));
 
   const { needed, held } = scopeOf(template, changes, { own, others, hasPending, starts });
   const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);
@@ -137,7 +142,8 @@ function scopeOf(
   const dependencies = dependenciesOf(template);
   const [needed, ofOthers] = [withNeeds(dependencies, own), withNeeds(dependencies, others)];
   const following = withDependents(dependencies, own);
-  const comesAlong = ({ address, action, type, cluster, block }: Change): boolean => {
+  const comesAlong = ({ address, action, type, cluster, block, metadata }: Change): boolean => {
+    if (metadata.isGuard) return true;
     if (ofOthers.has(blockOf(address))) return false;
     // This step records the links of all tasks as deployed.
     if (hasPending && "policies" in ((block?.triggers ?? {}) as Block)) return false;
@@ -183,7 +189,7 @@ function limitAmendments(
   const content = kept.map(({ line }) => line).join("") || "\n";
   for (const file of provisionersIn(block, "file"))
     if (String(file.destination).endsWith(AMENDMENTS_FILE)) Object.assign(file, { content });
-  if (changedTriggers(change).includes("amendments") || isTainted(change))
+  if (changedTriggers(change).includes("amendments") || change.isTainted)
     Object.assign(block.triggers as Block, { amendments: `part-${sha256(content)}` });
 }
 

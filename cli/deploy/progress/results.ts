@@ -25,8 +25,9 @@ import {
   urlLines,
 } from "./urls";
 
-/** Outputs that the library and cdktf add for programs. */
-const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|mesos_upload_|cross-stack-output-)/;
+/** Outputs that the library and cdktf add. The command prints the URLs itself, with their paths. */
+const INTERNAL =
+  /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_urls$|mesos_volumes_|mesos_upload_|cross-stack-output-)/;
 
 const CHECK_AGAIN = "The deploy itself has succeeded. To check again, run: npx cdktf-mesos open --check";
 

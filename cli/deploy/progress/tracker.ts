@@ -7,6 +7,7 @@ import { declaredElsewhere, isDestroy } from "../summary/moves";
 import { stoppedBy } from "../summary/tasks";
 import type { Action, ApplyLine } from "../../../client/terraform/apply-line";
 import { KINDS, type Role, Roles } from "./roles";
+import { PASSIVE_TRIGGERS } from "../../../lib/contracts/spec-record";
 
 /** A line of progress. */
 export interface Row {
@@ -222,7 +223,7 @@ function withLiveStep(role: Role | undefined, change: ResourceChange["change"]):
     (values) => (values as { triggers?: Values } | undefined)?.triggers ?? {},
   );
   const changed = Object.keys({ ...before, ...after, ...unknown }).filter(
-    (name) => unknown[name] || before[name] !== after[name],
+    (name) => !PASSIVE_TRIGGERS.includes(name) && (unknown[name] || before[name] !== after[name]),
   );
   if (changed.length === 0 || !changed.every((name) => /^(?:master_\d+|repair)$/.test(name))) return role;
   return { ...role, create: changed.includes("repair") ? "checking" : "sending it to the masters" };

@@ -4,12 +4,13 @@ import {
   hasDeclared,
   type StackOutputs,
 } from "../../../client/cluster/outputs/cluster-outputs";
-import { frontsOf, isAwsInstance, type KnownRoute, proxySites, urlsOf } from "../../../client/cluster/urls";
+import { frontsOf, isAwsInstance, type KnownRoute, urlsOf } from "../../../client/cluster/urls";
 import { clusterSummaries, metadataOf, type Template } from "../../../client/stacks/template";
 import { givenUrl } from "../../../client/terminal/cluster-url";
 import type { TaskSummary } from "../../../lib/contracts/summary-format";
 import { isKnown, specIn } from "../summary/changes";
 import type { Site } from "../url-check/site";
+import { proxySites } from "../../../lib/contracts/proxy-sites";
 
 /** A synthesized stack. */
 export interface NamedTemplate {

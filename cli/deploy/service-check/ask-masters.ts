@@ -2,7 +2,7 @@ import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
-import { LAUNCHER_DIRECTORY } from "../../../client/cluster/launcher/entry-point";
+import { HAS_LAUNCHER } from "../../../client/cluster/launcher/entry-point";
 import type { Masters } from "../../../client/cluster/launcher/masters";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { shownNames } from "../../../client/cluster/nodes";
@@ -51,6 +51,6 @@ async function faultOf(
   const error = message.split("\n").at(-1);
   if (code === "no-leader" || code === "changed-host-key") return { fault: code, error };
   if (isMissed) return { fault: "unreachable", error };
-  const { status } = await onHost(cluster, host, `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e ${NODE_ENV_PATH} ]`);
+  const { status } = await onHost(cluster, host, `${HAS_LAUNCHER} || [ -e ${NODE_ENV_PATH} ]`);
   return status === 1 ? { fault: "blank" } : { fault: "no-launcher", error };
 }

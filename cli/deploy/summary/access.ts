@@ -34,7 +34,7 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
   const isRecordLost =
     before === undefined &&
     (!isUploaded ||
-      changes.some(({ hasFailed }) => hasFailed) ||
+      changes.some(({ isTainted }) => isTainted) ||
       own.some(({ name, resource }) => !resource.before && isInState(name)));
   const partsOf = (name: string): Parts => {
     const now = after?.get(name) ?? {};

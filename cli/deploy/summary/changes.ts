@@ -39,8 +39,8 @@ export interface Change {
   readonly name: string;
   /** Name of the cluster of which it is a part, or on which it runs. */
   readonly cluster?: string;
-  /** Set if an earlier deploy failed to create it. Unlike `isTainted`, this also holds for a resource that is now removed. */
-  readonly hasFailed?: boolean;
+  /** Whether an earlier deploy failed to create it, so that this one replaces or removes it. */
+  readonly isTainted?: boolean;
 }
 
 const SENSITIVE = "(sensitive)";
@@ -79,7 +79,7 @@ export function changesOf(plan: Plan, template: Template): Change[] {
       after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,
       name: paths.has(base) ? `${paths.get(base)}${key}` : address.replace(`${type}.`, ""),
       cluster: clusterAt(base) ?? clusterAt(launcher),
-      hasFailed: failed.has(address),
+      isTainted: failed.has(address),
     };
   };
   return (plan.resource_changes ?? [])
@@ -113,11 +113,6 @@ export function byName(one: { readonly name: string }, other: { readonly name: s
 /** Whether the existing object is deleted, with a successor or without. */
 export function isDeleted({ planned }: Change): boolean {
   return planned.change.actions.includes("delete");
-}
-
-/** Whether a resource is replaced because an earlier deploy failed to create it. */
-export function isTainted({ planned }: Change): boolean {
-  return planned.action_reason === "replace_because_tainted";
 }
 
 /** Texts by their names: the triggers of a `null_resource`, or the input of a `terraform_data`. */

@@ -1,9 +1,9 @@
 /** Compares the spec of a service or a job with the one that is deployed. */
 import { isFolderImage, isTag } from "../../../lib/contracts/pin-format";
-import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
+import { PART_SUFFIX, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { shortDigest } from "../../../client/cluster/pins";
-import { isKnown, isSame, isTainted, recordedSpecs, triggersOf } from "./changes";
+import { isKnown, isSame, recordedSpecs, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 import { differences, type Redaction } from "./differences";
 import { otherOwners } from "./moves";
@@ -66,13 +66,13 @@ function withDeclared(task: Task, declared: TaskVersion, declaration: Declaratio
 function isInState({ resource, old, spec }: Task, declared: TaskVersion): boolean {
   // A job has its triggers in another resource, which exists before the job is installed.
   const installer = spec.job ? resource : old;
-  if (old === undefined || installer?.before === undefined || isTainted(installer)) return false;
+  if (old === undefined || installer?.before === undefined || installer.isTainted) return false;
   const text = JSON.stringify(declared);
   return Object.entries(triggersOf(old)[0]).every(
     ([name, value]) =>
       !name.startsWith(VALUE_PREFIX) ||
       name.startsWith(`${VALUE_PREFIX}routing.`) ||
-      text.includes(JSON.stringify(value)),
+      text.includes(name.includes(PART_SUFFIX) ? JSON.stringify(value).slice(1, -1) : JSON.stringify(value)),
   );
 }
 
@@ -81,7 +81,7 @@ function withRecorded({ old, resource, version = resource }: Job, { sensitive }:
   const [[before], [, after]] = [recordedSpecs(old), recordedSpecs(version)];
   if (before === undefined || after === undefined)
     return { differs: "yes", reasons: ["an earlier release has deployed it"] };
-  if (isTainted(old)) return { differs: "maybe", reasons: ["its last deploy did not finish"] };
+  if (old.isTainted) return { differs: "maybe", reasons: ["its last deploy did not finish"] };
   const { replicas } = before;
   const comparison = compare(versionOf(before), versionOf(after), { sensitive, knowsOld: true });
   if (comparison.differs !== "no" || !isFolderImage(after.image)) return { ...comparison, replicas };

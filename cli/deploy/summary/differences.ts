@@ -1,9 +1,8 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
-import { WORD_PREFIX } from "../../../lib/contracts/definition-format";
 import { HIDDEN } from "../../../lib/contracts/spec-record";
 import { UNKNOWN } from "./changes";
 import { exposureText, opensToEveryone } from "./exposure";
-import { HIDDEN_TEXTS, SECRET_VALUES, type Settings } from "./settings";
+import { type Setting, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */
 export interface Redaction {
@@ -20,53 +19,47 @@ export interface Differences {
   readonly possible: string[];
 }
 
-type Setting = NonNullable<ReturnType<Settings["get"]>>;
-
-/** The properties that each hash covers. */
-const HASHED = new Map([
-  [SECRET_VALUES, /^secrets(?:\.|Version)/],
-  [HIDDEN_TEXTS, /^(?:environment\.|labels\.|(?:shellCommand|command|args|healthCheck|secretsVersion)$)/],
-]);
+/** A setting whose value differs. `setting` is either of its versions. */
+interface Changed {
+  readonly key: string;
+  readonly setting: Setting;
+  readonly old?: Setting;
+  readonly now?: Setting;
+}
 
 /** Number of characters of a text that are shown. */
 const WIDTH = 60;
 
-/** Compares two versions. The parts of something that comes or goes, which have a colon in their names, are left out. */
+/** Compares two versions. The parts of something that comes or goes are left out. */
 export function differences(before: Settings, after: Settings, redaction: Redaction): Differences {
-  const names = [...new Set([...after.keys(), ...before.keys()])].filter((name) => {
-    const [whole = name] = name.split(": ");
-    const isAlone = whole === name || before.has(whole) === after.has(whole);
-    return isAlone && before.get(name)?.value !== after.get(name)?.value;
-  });
+  const changes = [...new Map([...after, ...before])]
+    .map(([key, setting]): Changed => ({ key, setting, old: before.get(key), now: after.get(key) }))
+    .filter(({ setting: { name, part }, old, now }) => {
+      const isAlone = part === undefined || before.has(name) === after.has(name);
+      return isAlone && old?.value !== now?.value;
+    });
   // The value of a new secret is often one that was a plain text until now.
-  const addsSecret = names.some((name) => /^(?:secrets\.|files \()/.test(name) && !before.has(name));
+  const addsSecret = changes.some(({ setting, old }) => setting.isSecret && old === undefined);
   const own = { ...redaction, knowsOld: redaction.knowsOld && !addsSecret };
-  const isUncertain = (name: string) => {
-    const [from, to] = [before.get(name)?.value, after.get(name)?.value];
-    return from !== undefined && to?.includes(UNKNOWN) && !opensToEveryone(name, from, to);
-  };
+  const isUncertain = ({ setting, old, now }: Changed) =>
+    old !== undefined &&
+    now?.value.includes(UNKNOWN) &&
+    !opensToEveryone(setting.access, old.value, now.value);
   // A hash of several values also changes with each one that comes or goes.
-  const isImplied = (name: string) =>
-    names.some((other) => HASHED.get(name)?.test(other) && before.has(other) !== after.has(other));
+  const implied = changes.flatMap(({ setting, old, now }) => (old && now ? [] : (setting.hashes ?? [])));
   return {
-    certain: names
-      .filter((name) => !isUncertain(name) && !isImplied(name))
-      .map((name) => worded(name, before.get(name), after.get(name), own)),
-    possible: names.filter(isUncertain),
+    certain: changes
+      .filter((one) => !isUncertain(one) && !implied.includes(one.key))
+      .map((one) => worded(one, own)),
+    possible: changes.filter(isUncertain).map(({ key }) => key),
   };
 }
 
-function worded(
-  key: string,
-  old: Setting | undefined,
-  now: Setting | undefined,
-  redaction: Redaction,
-): string {
+function worded({ key, setting, old, now }: Changed, redaction: Redaction): string {
   const isSensitive = (text: string) => redaction.sensitive.some((value) => text.includes(value));
-  // The host name of a route may be a Terraform value.
-  const isOfRoute = !/^(?:environment|secrets|labels)\./.test(key) && isSensitive(key);
-  const shownKey = isOfRoute ? "(sensitive)" : key.replace(UNKNOWN, "(not known yet)");
-  const name = shownKey.replace(": ", " ").replace(`secrets.${WORD_PREFIX}`, "secret argument ");
+  const isHidden = !setting.hasLiteralName && isSensitive(key);
+  const subject = isHidden ? "(sensitive)" : setting.name.replace(UNKNOWN, "(not known yet)");
+  const name = isHidden || setting.part === undefined ? subject : `${subject} ${setting.part}`;
   const mayShow = ({ kind, value }: Setting) => {
     if (kind === "number") return true;
     if (kind === "hidden" || kind === "member" || isSensitive(value)) return false;
@@ -74,10 +67,8 @@ function worded(
     return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));
-  const isName = (old ?? now)?.kind === "name";
-  const change = { from: old?.value, to: now?.value, isShown };
-  const exposure = isName && exposureText(key, shownKey.replace(/: .*/, ""), change);
-  if (exposure) return exposure;
+  if (setting.access)
+    return exposureText(setting.access, subject, { from: old?.value, to: now?.value, isShown });
   const [from, to] = excerpts(old, now);
   if (old === undefined) return `adds ${name}${isShown ? ` ${to}` : ""}`;
   if (now === undefined) return `removes ${name}${isShown && old.kind !== "text" ? ` ${from}` : ""}`;

@@ -1,4 +1,5 @@
 /** Words the changes that decide who can use a route or a published port, by their effect. */
+import type { Setting } from "./settings";
 
 /** The old and the new value of a setting; undefined where it has none. */
 interface Change {
@@ -8,24 +9,21 @@ interface Change {
   readonly isShown: boolean;
 }
 
-/** The key of a published port, whose value is its networks. */
-const PORT = /^(?:tcp|udp) \d+$/;
 const FAMILIES = ["IPv4", "IPv6"] as const;
 type Family = (typeof FAMILIES)[number];
 
 /**
- * The effect of a changed setting from `routeSettings`; undefined if it is not about access.
+ * The effect of a changed setting from `routeSettings`.
  *
  * @param subject the route or the port, as it may be shown
  */
-export function exposureText(key: string, subject: string, change: Change): string | undefined {
+export function exposureText(access: Setting["access"], subject: string, change: Change): string {
   const { from, to, isShown } = change;
-  if (key.endsWith(": password"))
+  if (access === "password")
     return `${subject} ${to === undefined ? "NO LONGER" : "now"} asks for a password`;
-  if (key.endsWith(": keepClientAddress"))
+  if (access === "clientAddress")
     return `${subject} ${to === undefined ? "no longer" : "now"} sees its clients' addresses`;
-  if (!holdsNetworks(key)) return undefined;
-  const isPort = PORT.test(key);
+  const isPort = access === "port";
   if (isPort && to === undefined) return `closes ${subject}`;
 
   const shown = (cidrs: string): string => (isShown ? cidrs : "(not shown)");
@@ -42,16 +40,12 @@ export function exposureText(key: string, subject: string, change: Change): stri
 }
 
 /** Whether a changed setting opens a route or a port to everyone on IPv4 or IPv6, whatever the rest of its new list turns out to be. */
-export function opensToEveryone(key: string, from: string, to: string): boolean {
+export function opensToEveryone(access: Setting["access"], from: string, to: string): boolean {
   return (
-    holdsNetworks(key) &&
+    (access === "networks" || access === "port") &&
     !isEveryone(from) &&
     FAMILIES.some((family) => !hasAll(from, family) && hasAll(to, family))
   );
-}
-
-function holdsNetworks(key: string): boolean {
-  return PORT.test(key) || key.endsWith(": cidrs");
 }
 
 /** For the routers, `0.0.0.0/0` also admits the IPv6 visitors of a trusted proxy, unless the list names IPv6 networks. */

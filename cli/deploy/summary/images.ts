@@ -1,4 +1,4 @@
-import { type Change, isTainted } from "./changes";
+import { type Change } from "./changes";
 import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
@@ -10,7 +10,7 @@ export function imageItems(changes: readonly Change[]): Summary["images"] {
     if (change.metadata.image === undefined) return [];
     const item = { name: change.name.split("/").at(-2) ?? change.name, cluster, addresses: [address] };
     const changed = changedTriggers(change);
-    if (action === "create" || changed.includes("image") || isTainted(change))
+    if (action === "create" || changed.includes("image") || change.isTainted)
       return { ...item, action: "build", detail: "" };
     return { ...item, action: "check", detail: `${whyChecked(changed)}; built only if it is missing` };
   });

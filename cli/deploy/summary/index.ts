@@ -3,7 +3,7 @@ import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";
-import { changesOf } from "./changes";
+import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
 import type { Answers } from "./declarations";
@@ -46,7 +46,7 @@ export function summarize(
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
-  const all = changesOf(plan, template);
+  const all = withoutGuards(changesOf(plan, template));
   // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
   const changes = all.filter(({ planned }) => planned.deposed === undefined);
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
@@ -89,4 +89,10 @@ export function summarize(
     ...(pulls && { pulls }),
     ...(pending && { pending }),
   };
+}
+
+/** Guards only follow other changes, unless there are none. */
+function withoutGuards(changes: Change[]): Change[] {
+  const others = changes.filter(({ metadata }) => !metadata.isGuard);
+  return others.some(({ action }) => action !== undefined) ? others : changes;
 }

@@ -1,4 +1,4 @@
-import { byName, isTainted, recordedSpecs, triggersOf } from "./changes";
+import { byName, recordedSpecs, triggersOf } from "./changes";
 import { newVolumeHost, withMasters, withState } from "./comparison";
 import { arrival } from "./moves";
 import type { Summary } from "./summary";
@@ -65,7 +65,7 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   if (isNew) return { action: "add", detail: "" };
   const differs = comparison
     ? comparison.differs !== "no"
-    : version?.action !== undefined || isTainted(resource);
+    : version?.action !== undefined || resource.isTainted;
   if (differs) return { action: "update", detail: detail("applies to its next run") };
   if (job.check?.action !== undefined && !isInstalled(job))
     return { action: "check", detail: "it has not passed its check yet" };

@@ -3,7 +3,7 @@ import { bearable } from "../../inspect/plan-guard/master-losses";
 import { blocksOf } from "../../../client/stacks/template";
 import { plural } from "../../../lib/contracts/plural";
 import { isCombined, tagOf, type Values } from "../../../client/terraform/plan";
-import { byName, type Change, isTainted } from "./changes";
+import { byName, type Change } from "./changes";
 import { hostsOf } from "./hosts";
 import type { Candidate, MachineAction } from "./summary";
 
@@ -96,7 +96,7 @@ function effectOf(change: Change): Effect {
 }
 
 function whyReplaced(change: Change): string[] {
-  if (isTainted(change)) return ["its creation did not finish, or it was tainted by hand"];
+  if (change.isTainted) return ["its creation did not finish, or it was tainted by hand"];
   if (change.planned.action_reason === "replace_by_request") return ["as requested"];
   const names = new Set(change.planned.change.replace_paths?.map(([name]) => String(name)));
   return names.size === 0 ? [] : [attributesText([...names], change.before ?? {}, change.after ?? {})];

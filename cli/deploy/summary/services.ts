@@ -2,7 +2,7 @@ import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import type { ClusterSummary } from "../../../client/stacks/template";
-import { byName, type Change, isTainted, recordedSpecs, stopsTasks, triggersOf } from "./changes";
+import { byName, type Change, recordedSpecs, stopsTasks, triggersOf } from "./changes";
 import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
@@ -158,9 +158,7 @@ function start(service: Task, tasks: Tasks): Effect {
   const former = formerOf(service, tasks)?.name;
   const [before, after] = recordedSpecs(service.resource);
   const redaction = { sensitive: tasks.sensitive, knowsOld: true };
-  // The name is the salt of this hash.
-  const [old, now] = [before, after].map((spec) => spec && { ...versionOf(spec), textsHash: undefined });
-  const changes = old && now && compare(old, now, redaction);
+  const changes = before && after && compare(versionOf(before), versionOf(after), redaction);
   const isInTheWay = !before || !!before.volumes?.length || !!before.hostPorts?.length;
   return {
     action: "start",
@@ -213,7 +211,7 @@ function update(
   const why = hasOtherRouting(task) ? "new routes" : whyChecked(changed);
   return {
     action: "check",
-    reasons: moves.length > 0 ? moves : [isTainted(resource) ? "its last deploy did not finish" : why],
+    reasons: moves.length > 0 ? moves : [resource.isTainted ? "its last deploy did not finish" : why],
     outcome: "running tasks continue",
   };
 }

@@ -9,7 +9,7 @@ import {
 } from "../../../lib/contracts/container-spec";
 import type { Routes } from "../../../lib/contracts/declaration-format";
 import { REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
-import { FILE_PREFIX, IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
+import { FILE_PREFIX, IMAGE_VOLUMES_PATH, WORD_PREFIX } from "../../../lib/contracts/definition-format";
 import {
   type CheckSpec,
   concurrentResources,
@@ -30,17 +30,42 @@ export type { Routes };
  */
 export type Kind = "number" | "name" | "text" | "hidden" | "member";
 
-/** Values by the names of their properties. */
-export type Settings = ReadonlyMap<string, { readonly kind: Kind; readonly value: string }>;
+/** The facts about a setting that decide how a plan words its change. */
+interface Traits {
+  /** Its own name, if it is a part of something, such as `cidrs` of a route. */
+  readonly part?: string;
+  /** The kind of access to a route or a published port that it controls. For a `port`, the value lists the allowed networks. */
+  readonly access?: "password" | "clientAddress" | "networks" | "port";
+  /** The names of the hashes that cover it. */
+  readonly hashes?: readonly string[];
+  /** Whether it may hold a secret that the masters keep apart. */
+  readonly isSecret?: boolean;
+  /** Whether its name cannot come from a Terraform value, as the host name of a route can. */
+  readonly hasLiteralName?: boolean;
+}
+
+export interface Setting extends Traits {
+  /** Of the property, or of the whole of which it is a part. */
+  readonly name: string;
+  readonly kind: Kind;
+  readonly value: string;
+}
+
+/** By their names, with their parts after a colon. */
+export type Settings = ReadonlyMap<string, Setting>;
 
 /** A property without a value is left out. */
-type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
+type Entry = readonly [name: string, kind: Kind, value: string | number | undefined, traits?: Traits];
 
 /** Stands for the values of a task's secrets, and of the variables of a Compose service. They share one hash, so a plan cannot tell which has changed. */
-export const SECRET_VALUES = "the value of a variable or a secret";
+const SECRET_VALUES = "the value of a variable or a secret";
 
 /** Stands for the texts that the state hides. They share one hash too. */
-export const HIDDEN_TEXTS = "a variable, a label, a command or a check";
+const HIDDEN_TEXTS = "a variable, a label, a command or a check";
+
+const TEXT: Traits = { hashes: [HIDDEN_TEXTS] };
+const NAMED_TEXT: Traits = { ...TEXT, hasLiteralName: true };
+const SECRET: Traits = { hashes: [SECRET_VALUES], isSecret: true, hasLiteralName: true };
 
 /** Stands for the settings with which the container of a Compose service behaves as in Docker. */
 const CONTAINER = "Docker-like container";
@@ -67,25 +92,30 @@ export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): S
       aliases: aliases?.filter((alias) => !alias.startsWith(REPLICAS_PREFIX)),
       ...job,
     }),
-    ["shellCommand", "text", shellCommand],
-    ["command", "text", command?.join(" ")],
-    ["args", "text", args?.join(" ")],
-    ...each(environment, (key, value) => fileEntry(key, value) ?? [`environment.${key}`, "text", value]),
+    ["shellCommand", "text", shellCommand, TEXT],
+    ["command", "text", command?.join(" "), TEXT],
+    ["args", "text", args?.join(" "), TEXT],
+    ...each(
+      environment,
+      (key, value) => fileEntry(key, value) ?? [`environment.${key}`, "text", value, NAMED_TEXT],
+    ),
     ...each(secrets, (key, source) => {
       const value = Object.values(source).join(" ");
-      return fileEntry(key, value) ?? [`secrets.${key}`, "hidden", value];
+      const isWord = key.startsWith(WORD_PREFIX);
+      const name = isWord ? `secret argument ${key.slice(WORD_PREFIX.length)}` : `secrets.${key}`;
+      return fileEntry(key, value) ?? [name, "hidden", value, SECRET];
     }),
     ...containerEntries(container),
     ...(healthCheck ? checkEntries(healthCheck) : []),
-    ...each(labels, (key, value) => [`labels.${key}`, "text", value]),
+    ...each(labels, (key, value) => [`labels.${key}`, "text", value, NAMED_TEXT]),
     ["restart policy", "name", restart === undefined ? undefined : restartText(restart)],
     ["uploaded files", "hidden", uploads],
     ...each(follows, (key, hash) => [`${key} (restartWith)`, "hidden", hash]),
-    ["secretsVersion", "hidden", secretsVersion],
+    ["secretsVersion", "hidden", secretsVersion, { hashes: [SECRET_VALUES, HIDDEN_TEXTS] }],
     [HIDDEN_TEXTS, "hidden", textsHash],
     [SECRET_VALUES, "hidden", [secretsHash, terraformSecretsHash].join("") || undefined],
     ["routed ports", "number", served && [served.http, published].flat().join(" ")],
-    ["routed ports: drainSec", "number", served?.drainSec],
+    ["routed ports", "number", served?.drainSec, { part: "drainSec" }],
   ]);
 }
 
@@ -111,32 +141,43 @@ function fieldEntries(fields: object, prefix = ""): Entry[] {
 export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
   return settings([
     ...routes.flatMap((route, index): Entry[] => {
-      const path = route.path === HIDDEN ? ` (route ${index + 1})` : route.path;
+      const path = route.path?.startsWith(HIDDEN) ? ` (route ${index + 1})` : route.path;
       const title = `${route.host ?? "*"}${path ?? ""}`;
       return [
         member(title),
-        [`${title}: port`, "number", route.port],
-        [`${title}: pathMatch`, "name", route.pathMatch],
-        [`${title}: taskPath`, "name", route.taskPath],
-        [`${title}: redirectTo`, "name", route.redirectTo],
-        [`${title}: cidrs`, "name", route.cidrs?.join(" ")],
-        [`${title}: certificate`, "name", route.certificate],
-        [`${title}: password`, "name", (route.hasPassword ?? route.user !== undefined) ? "set" : undefined],
+        [title, "number", route.port, { part: "port" }],
+        [title, "name", route.pathMatch, { part: "pathMatch" }],
+        [title, "name", route.taskPath, { part: "taskPath" }],
+        [title, "name", route.redirectTo, { part: "redirectTo" }],
+        [title, "name", route.cidrs?.join(" "), { part: "cidrs", access: "networks" }],
+        [title, "name", route.certificate, { part: "certificate" }],
+        [
+          title,
+          "name",
+          (route.hasPassword ?? route.user !== undefined) ? "set" : undefined,
+          { part: "password", access: "password" },
+        ],
       ];
     }),
     ...ports.flatMap(({ protocol, port, taskPort, cidrs, keepClientAddress }): Entry[] => [
-      [`${protocol} ${port}`, "name", cidrs.join(" ")],
-      [`${protocol} ${port}: taskPort`, "number", taskPort === port ? undefined : taskPort],
-      [`${protocol} ${port}: keepClientAddress`, "name", keepClientAddress ? "set" : undefined],
+      [`${protocol} ${port}`, "name", cidrs.join(" "), { access: "port" }],
+      [`${protocol} ${port}`, "number", taskPort === port ? undefined : taskPort, { part: "taskPort" }],
+      [
+        `${protocol} ${port}`,
+        "name",
+        keepClientAddress ? "set" : undefined,
+        { part: "keepClientAddress", access: "clientAddress" },
+      ],
     ]),
   ]);
 }
 
 function settings(entries: readonly Entry[]): Settings {
   return new Map(
-    entries.flatMap(([name, kind, value]) =>
-      value === undefined ? [] : [[name, { kind, value: `${value}` }]],
-    ),
+    entries.flatMap(([name, kind, value, traits]) => {
+      const key = traits?.part === undefined ? name : `${name}: ${traits.part}`;
+      return value === undefined ? [] : [[key, { ...traits, name, kind, value: `${value}` }]];
+    }),
   );
 }
 
@@ -153,7 +194,7 @@ function volumeText({ folder, subPath, path, isReadOnly }: VolumeSpec): string {
 /** The entry of a variable or a secret that has the content of a file. */
 function fileEntry(name: string, value: string): Entry | undefined {
   return name.startsWith(FILE_PREFIX)
-    ? [`files (number ${name.slice(FILE_PREFIX.length)})`, "hidden", value]
+    ? [`files (number ${name.slice(FILE_PREFIX.length)})`, "hidden", value, { isSecret: true }]
     : undefined;
 }
 
@@ -167,8 +208,8 @@ function containerEntries(spec: ContainerSpec): Entry[] {
   const { healthCheck, init, identity, archive, mounts = [], ...others } = spec;
   return [
     member(CONTAINER, init !== undefined),
-    [`${CONTAINER}: init`, "name", init && INITS[init]],
-    [`${CONTAINER}: name`, "name", identity?.containerName],
+    [CONTAINER, "name", init && INITS[init], { part: "init" }],
+    [CONTAINER, "name", identity?.containerName, { part: "name" }],
     member("the image's HEALTHCHECK for updates", healthCheck === "watch"),
     ...fieldEntries({ ...others, argumentCount: undefined }),
     ["files", "hidden", archive],
@@ -185,12 +226,12 @@ function mountEntries(step: MountStep): Entry[] {
 
 function checkEntries(check: CheckSpec): Entry[] {
   return [
-    ["healthCheck", "port" in check ? "name" : "text", questionText(check)],
-    ["healthCheck: intervalSec", "number", check.intervalSec],
-    ["healthCheck: timeoutSec", "number", check.timeoutSec],
-    ["healthCheck: graceSec", "number", check.graceSec],
-    ["healthCheck: consecutiveFailures", "number", check.consecutiveFailures ?? "unlimited"],
-    ["healthCheck: failures until unhealthy", "number", check.unhealthyAfter],
+    ["healthCheck", "port" in check ? "name" : "text", questionText(check), TEXT],
+    ["healthCheck", "number", check.intervalSec, { part: "intervalSec" }],
+    ["healthCheck", "number", check.timeoutSec, { part: "timeoutSec" }],
+    ["healthCheck", "number", check.graceSec, { part: "graceSec" }],
+    ["healthCheck", "number", check.consecutiveFailures ?? "unlimited", { part: "consecutiveFailures" }],
+    ["healthCheck", "number", check.unhealthyAfter, { part: "failures until unhealthy" }],
   ];
 }
 

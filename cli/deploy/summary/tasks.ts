@@ -2,7 +2,7 @@
 import { stepInput } from "../../../client/stacks/template";
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
-import { SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
+import { PASSIVE_TRIGGERS, SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { type Change, inputOf, recordedSpecs, specIn, type Texts, triggersOf } from "./changes";
 import type { Answers, Declarations } from "./declarations";
@@ -153,7 +153,9 @@ export function isRenamed({ name, resource }: Task, { teardownOf }: Pick<Tasks, 
 /** Names of the triggers that differ, or may differ, after the deploy. */
 export function changedTriggers(before: Change, after: Change = before): string[] {
   const [[old], [, now]] = [triggersOf(before), triggersOf(after)];
-  return Object.keys({ ...old, ...now }).filter((name) => name !== "generation" && old[name] !== now[name]);
+  return Object.keys({ ...old, ...now }).filter(
+    (name) => !PASSIVE_TRIGGERS.includes(name) && old[name] !== now[name],
+  );
 }
 
 /** Whether the program gives a task another version, or another number of replicas. Terraform values do not count. */

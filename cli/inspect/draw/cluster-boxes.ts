@@ -66,7 +66,7 @@ export function clusterArrows(cluster: Cluster): Arrow[] {
         ...networks.map((name) => ({ to: networkId(cluster, name), label: "all ports" })),
         ...access.map((name) => ({
           to: accessId(cluster, name),
-          label: accessText(name, cluster.closedPorts).replace("tcp", "port").replace("all", "all ports"),
+          label: accessText(name, cluster.closedPorts, "port", "all ports"),
         })),
       ];
       return ends.map((end) => ({ from: taskId(cluster, member.name), ...end }));

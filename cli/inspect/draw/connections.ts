@@ -84,6 +84,5 @@ function tasksOn(cluster: Cluster, port: number, protocol: string): string[] | u
 function labelsIn(known: Template): (reach: Reach) => string {
   const ours = rulesOf(known).filter(({ address }) => /Firewall_\w*Ssh/.test(address));
   const ssh = ["tcp 22", ...ours.map(({ traffic }) => trafficText(traffic))];
-  return ({ traffic }) =>
-    ssh.includes(trafficText(traffic)) ? "SSH" : trafficText(traffic).replace(/^tcp /, "port ");
+  return ({ traffic }) => (ssh.includes(trafficText(traffic)) ? "SSH" : trafficText(traffic, "port"));
 }

@@ -20,9 +20,14 @@ interface Entry {
 export const MACHINES = "machines";
 
 /** Such as `tcp 80, 443`. */
-export function accessText(access: Access, closedPorts?: readonly number[]): string {
-  if (access !== "machines") return `tcp ${ACCESS_PORTS[access].join(", ")}`;
-  return closedPorts === undefined ? "all" : `all but ${closedPorts.join(", ")}`;
+export function accessText(
+  access: Access,
+  closedPorts?: readonly number[],
+  tcp = "tcp",
+  all = "all",
+): string {
+  if (access !== "machines") return `${tcp} ${ACCESS_PORTS[access].join(", ")}`;
+  return closedPorts === undefined ? all : `${all} but ${closedPorts.join(", ")}`;
 }
 
 /** `not protected` or `only reports`; undefined for a task that is protected. */

@@ -49,10 +49,9 @@ export function coversTraffic(outer: Traffic, inner: Traffic): boolean {
 }
 
 /** `tcp 80`, `udp 6783-6784`, `tcp var.ssh_port`, `esp`, `all` */
-export function trafficText({ protocol, first, last, name }: Traffic): string {
+export function trafficText({ protocol, first, last, name }: Traffic, tcp = "tcp"): string {
   if (!WITH_PORTS.includes(protocol)) return protocol;
-  if (name !== undefined) return `${protocol} ${name}`;
-  return `${protocol} ${first === last ? first : `${first}-${last}`}`;
+  return `${protocol === "tcp" ? tcp : protocol} ${name ?? (first === last ? first : `${first}-${last}`)}`;
 }
 
 function expression(value: unknown): string {

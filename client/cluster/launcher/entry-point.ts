@@ -1,12 +1,13 @@
 /** Starts `bin/api` on a master. */
-import { FOLDER_UNIT } from "../../../lib/contracts/file-paths";
+import { FOLDER_FILE, FOLDER_UNIT } from "../../../lib/contracts/file-paths";
 import { LIGHT_OPTION } from "../../../lib/contracts/requests/messages";
 import type { ChannelListener } from "./session";
 
-/** Shell expression for the launcher's folder on a master. The property `directory` of the constructs moves it. */
-export const LAUNCHER_DIRECTORY =
-  `"$(grep --only-matching --perl-regexp "^ExecStart=\\K/.*(?=/bin/run-task )" /etc/systemd/system/${FOLDER_UNIT} 2>/dev/null` +
-  ' || echo /opt/cdktf-mesos/launcher)"';
+/** Shell expression for the launcher's folder on a master. */
+export const LAUNCHER_DIRECTORY = `"$(cat /etc/systemd/system/${FOLDER_FILE} 2>/dev/null || echo /opt/cdktf-mesos/launcher)"`;
+
+/** Shell condition for a master with a launcher of any format, also a damaged one. */
+export const HAS_LAUNCHER = `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e /etc/systemd/system/${FOLDER_UNIT} ]`;
 
 /** Exit code of a master without the entry point. */
 const NO_ENTRY_POINT = 127;

@@ -14,13 +14,17 @@ import type { OpenChannel } from "./session";
 export function overSsh(cluster: DeployedCluster, { isDetached = false } = {}): OpenChannel {
   return (host, to) => {
     let ssh: ChildProcessWithoutNullStreams | undefined;
-    let [isHeld, isClosed] = [true, false];
+    let [isHeld, isClosed, early] = [true, false, ""];
     const apply = (): void => {
       if (ssh === undefined) return;
       if (isClosed) ssh.stdin.end();
       for (const handle of [ssh, ...(ssh.stdio.slice(0, 3) as Socket[])]) handle[isHeld ? "ref" : "unref"]();
     };
-    const onStart = (started: ChildProcessWithoutNullStreams): void => ((ssh = started), apply());
+    const onStart = (started: ChildProcessWithoutNullStreams): void => {
+      ssh = started;
+      ssh.stdin.write(early);
+      apply();
+    };
     const options = { onStart, onLine: to.line, keepsInputOpen: true, detached: isDetached };
     onHost(cluster, host, apiCommand(LAUNCHER_DIRECTORY), options).then(
       ({ status, stderr, hasChangedKey }) => {
@@ -31,7 +35,7 @@ export function overSsh(cluster: DeployedCluster, { isDetached = false } = {}): 
       (error: Error) => to.ended("unreachable", error.message),
     );
     return {
-      write: (text) => void ssh?.stdin.write(text),
+      write: (text) => void (ssh === undefined ? (early += text) : ssh.stdin.write(text)),
       close: () => ((isClosed = true), apply()),
       hold: (held) => ((isHeld = held), apply()),
     };

@@ -47,6 +47,7 @@ export interface Listeners<Name extends RequestName> {
 
 /** The lines to and from `bin/api` on a master. */
 export interface Channel {
+  /** Text that is written before the launcher is ready may be lost. */
   write(text: string): void;
   /** Ends the input. */
   close(): void;
@@ -72,15 +73,22 @@ interface Pending {
 
 /** A session with the launcher of one master. Its requests run concurrently. */
 export class Session {
+  /** The number of messages from the launcher, not counting `ready`. */
+  public linesReceived = 0;
   private readonly channel: Channel;
   private readonly pending = new Map<number, Pending>();
   private lastId = 0;
   private isReady = false;
   private end?: LauncherError;
 
+  /**
+   * @param isRepeatable Such a request saves a round trip: it is sent before the launcher is ready. It may then have run though it
+   *   fails as `unreachable`.
+   */
   constructor(
     public readonly host: string,
     open: OpenChannel,
+    private readonly isRepeatable: (request: RequestName) => boolean = () => false,
   ) {
     this.channel = open(host, {
       line: (text) => this.receive(text),
@@ -93,6 +101,10 @@ export class Session {
 
   public get isIdle(): boolean {
     return this.pending.size === 0;
+  }
+
+  public get hasEnded(): boolean {
+    return this.end !== undefined;
   }
 
   /** @throws LauncherError */
@@ -108,7 +120,7 @@ export class Session {
       const [pending, line] = [this.pending.get(id), `${JSON.stringify(message)}\n`];
       if (pending === undefined) return;
       pending.line += line;
-      if (this.isReady) this.channel.write(line);
+      if (this.isReady || this.isRepeatable(request)) this.channel.write(line);
     };
     const answer = new Promise<ResultOf<Name>>((resolve, reject) =>
       this.pending.set(id, { line: "", listeners, resolve, reject }),
@@ -140,6 +152,7 @@ export class Session {
       // The process that had the session before may have read half a line.
       return this.channel.write(["\n", ...[...this.pending.values()].map(({ line }) => line)].join(""));
     }
+    this.linesReceived++;
     const id = message.id ?? 0;
     const pending = this.pending.get(id);
     if (pending === undefined) return;

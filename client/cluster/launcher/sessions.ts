@@ -1,5 +1,24 @@
+import type { RequestName } from "../../../lib/contracts/requests";
 import type { Ask } from "./masters";
 import { type OpenChannel, Session } from "./session";
+
+/** The requests of everyday commands that change nothing, so they are safe to repeat. */
+const READS: readonly RequestName[] = [
+  "declarations",
+  "dependents",
+  "events",
+  "faults",
+  "images",
+  "is-leading",
+  "job-log",
+  "jobs",
+  "pins",
+  "service-log",
+  "start-log",
+  "status",
+  "usage",
+];
+const isRead = (request: RequestName): boolean => READS.includes(request);
 
 /** How long a session without requests stays open, in milliseconds. After a longer pause, its launcher may have been replaced. */
 const IDLE_MS = 5_000;
@@ -15,25 +34,31 @@ export function overSessions(open: OpenChannel): Ask {
     session.close();
   };
 
-  const sessionWith = async (host: string): Promise<Session> => {
+  const sessionWith = async (host: string, request: RequestName): Promise<Session> => {
     const known = sessions.get(host);
     const rest = known && idle.get(known);
     if (known !== undefined && rest !== undefined) {
       clearTimeout(rest.timer);
       idle.delete(known);
-      // A request cannot be repeated safely, so it must not be the one to find that Ctrl-C or a reboot has ended the connection.
-      if (performance.now() - rest.since > IDLE_MS) drop(known);
-      else await known.ask("ping", {}).catch(() => drop(known));
+      // A change cannot be repeated safely, so it must not be the one to find that Ctrl-C or a reboot has ended the connection.
+      if (known.hasEnded || performance.now() - rest.since > IDLE_MS) drop(known);
+      else if (!isRead(request)) await known.ask("ping", {}).catch(() => drop(known));
     }
-    const session = sessions.get(host) ?? new Session(host, open);
+    const session = sessions.get(host) ?? new Session(host, open, isRead);
     sessions.set(host, session);
     return session;
   };
 
-  return async (host, request, params, listeners) => {
-    const session = await sessionWith(host);
+  const ask: Ask = async (host, request, params, listeners) => {
+    const session = await sessionWith(host, request);
+    const heard = session.linesReceived;
     try {
       return await session.ask(request, params, listeners);
+    } catch (error) {
+      const wasStale = heard > 0 && session.linesReceived === heard;
+      if (!wasStale || !isRead(request) || listeners?.signal?.aborted) throw error;
+      drop(session);
+      return await ask(host, request, params, listeners);
     } finally {
       if (session.isIdle && !idle.has(session)) {
         const timer = setTimeout(() => (session.isIdle ? drop(session) : idle.delete(session)), IDLE_MS);
@@ -41,4 +66,5 @@ export function overSessions(open: OpenChannel): Ask {
       }
     }
   };
+  return ask;
 }

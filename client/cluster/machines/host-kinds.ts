@@ -1,6 +1,6 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { DeployedCluster } from "../deployed-cluster";
-import { LAUNCHER_DIRECTORY } from "../launcher/entry-point";
+import { HAS_LAUNCHER } from "../launcher/entry-point";
 import { onEach } from "../ssh/run";
 
 /** The result of asking a host which cluster it belongs to. */
@@ -13,7 +13,7 @@ export interface HostAnswer {
   readonly hasLauncher?: boolean;
 }
 
-const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then echo launcher; fi; if [ -e ${NODE_ENV_PATH} ]; then grep ^CLUSTER_NAME= ${NODE_ENV_PATH}; fi`;
+const COMMAND = `if ${HAS_LAUNCHER}; then echo launcher; fi; if [ -e ${NODE_ENV_PATH} ]; then grep ^CLUSTER_NAME= ${NODE_ENV_PATH}; fi`;
 
 /** Asks hosts whether they are nodes of the cluster. It changes nothing there. */
 export async function askHostKinds(

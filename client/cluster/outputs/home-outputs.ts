@@ -25,11 +25,12 @@ export function withHomeOutputs(
     const { masters, agents, node_addresses, urls, internal_urls } = now;
     const machines = { masters, agents, node_addresses, urls, internal_urls };
     const format = now.format === FORMAT ? cluster.format : now.format;
-    const volumes = Object.entries(all).filter(([name]) => name === `${VOLUMES_OUTPUT}${now.name}`);
+    const key = `${VOLUMES_OUTPUT}${now.name}`;
+    const volumes = { ...(all[key]?.value as object), ...(outputs[key]?.value as object) };
     return [
       // machines are renewed in the other project, which reports the outdated ones
       { ...(home.own_ssh ? cluster : now), ...machines, home, path: cluster.path, outdated: [], format },
-      { ...outputs, ...Object.fromEntries(volumes) },
+      { ...outputs, [key]: { value: volumes } },
     ];
   } catch (error) {
     progress(

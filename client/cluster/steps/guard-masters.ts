@@ -22,7 +22,11 @@ export async function claimMasters({ access, cluster, isNew }: StepInputs["claim
     if (!isNew && answer?.kind === "foreign")
       progress(`warning: ${renamedWarning(master.address, answer.cluster, cluster)}`);
     if (!isNew) return;
-    if (answer !== undefined && !(isForced() && answer.kind === "stateless")) throw refusal(answer, cluster);
+    if (answer !== undefined && !(isForced() && answer.kind === "stateless")) {
+      // Terraform may have dropped the live cluster from the state by now, which must not replace the masters' copy.
+      if (answer.kind === "stateless") noteRefusal(access);
+      throw refusal(answer, cluster);
+    }
     if (status === 0 || answer !== undefined) continue;
     // check-host explains what a blank host lacks, such as sudo
     const blank = await master.run(`test ! -e ${NODE_ENV_PATH}`, { failsIfRefused: true });

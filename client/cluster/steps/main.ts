@@ -4,6 +4,7 @@ import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { checkHostKeys } from "./connect";
+import { checkData } from "./check-data";
 import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
@@ -18,6 +19,9 @@ import { removeRouter, restoreCertificates } from "./routers";
 import { uploadFiles } from "./upload-files";
 import { deployImage } from "./deploy-image";
 import { tryBuilds } from "./try-builds";
+import { EVENTS_VARIABLE } from "../../../lib/contracts/step-events";
+import { endingOf } from "./ending";
+import { failureEvents } from "./report";
 
 /** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
 const STEPS: {
@@ -29,6 +33,7 @@ const STEPS: {
   "release-volume": releaseVolume,
   "remove-launcher": removeLauncher,
   "remove-task": removeTask,
+  "check-data": checkData,
   "check-private-key": checkPrivateKey,
   "generate-secret": generateSecret,
   "report-secret": reportSecret,
@@ -71,9 +76,15 @@ for (const stream of [process.stdout, process.stderr]) stream.on("error", () => 
 // Node would exit with 0 if a step waited for something that can no longer happen.
 let hasEnded = false;
 process.once("beforeExit", () => hasEnded || process.exit(1));
-main()
+void main()
   .catch(({ message }: Error) => {
     if (message) progress(message);
     process.exitCode ||= 1;
+    return message;
+  })
+  .then((message) => {
+    // Only a provisioner names the step in an argument. Our command has an ending of its own.
+    if (!process.exitCode || process.argv[2] === undefined || process.env[EVENTS_VARIABLE]) return;
+    endingOf(failureEvents, message ?? "").forEach(progress);
   })
   .finally(() => (hasEnded = true));

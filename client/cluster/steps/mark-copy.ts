@@ -97,8 +97,8 @@ function unmarkedApply(given: DeclaredAccess): Apply | undefined {
   const workspace = process.env.TF_WORKSPACE || selected() || "default";
   const notes = new StateNotes(
     workspace === "default"
-      ? settings.stateFile
-      : path.join(settings.workspaces, workspace, "terraform.tfstate"),
+      ? path.resolve(settings.stateFile)
+      : path.resolve(settings.workspaces, workspace, "terraform.tfstate"),
   );
   // Without Terraform's lock, the state is elsewhere.
   if (!fs.existsSync(notes.lockFile)) return undefined;

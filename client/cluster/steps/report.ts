@@ -1,7 +1,11 @@
 import { eventOutput, EVENTS_VARIABLE, type StepEvent } from "../../../lib/contracts/step-events";
 
+/** The events of this process that are about its failure. */
+export const failureEvents: StepEvent[] = [];
+
 /** Prints an event: as JSON for our command, and otherwise as text. */
 export function report(event: StepEvent): void {
+  if (event.failure || event.aftermath || event.rollsBack) failureEvents.push(event);
   const output = eventOutput(event, Boolean(process.env[EVENTS_VARIABLE]));
   if (output !== "") process.stderr.write(output);
 }

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-steps";
 import { textOf } from "../../ssh-keys/read-key";
 import { Seat } from "../ssh/run-sharing";
@@ -41,10 +42,28 @@ export function oncePerRun(name: string, question: () => Promise<boolean>): Prom
   });
 }
 
+/** Whether one of our commands applies the plan. */
+export function isOfCommand(): boolean {
+  return Boolean(process.env[BUILDS_VARIABLE]);
+}
+
+/** The program of this run. Our private copy is a script, which follows its interpreter in the arguments. */
+export function runningTerraform(): string {
+  const pid = terraformPid();
+  const candidates = [
+    attempt(() => fs.readlinkSync(`/proc/${pid}/exe`)) ?? "",
+    ...(attempt(() => argumentsOf(pid).slice(0, 3)) ?? []),
+  ];
+  const own = candidates.find(
+    (one) => /^\/(?:.*\/)?(?:terraform|tofu)(?:-bin|[-_][\d.]+)?$/.test(one) && fs.existsSync(one),
+  );
+  return own ?? (process.env.TERRAFORM_BINARY_NAME || "terraform");
+}
+
 /** Whether Terraform may be creating nothing: by its arguments, or by the saved plan that it applies. In doubt, it is true. */
 export function mayBeDestroy(): boolean {
-  if (process.env[BUILDS_VARIABLE]) return process.env[BUILDS_VARIABLE] !== "true";
-  const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "", TERRAFORM_BINARY_NAME } = process.env;
+  if (isOfCommand()) return process.env[BUILDS_VARIABLE] !== "true";
+  const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "" } = process.env;
   try {
     const words = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];
     if (!words.includes("apply") || words.some((word) => /^(?:-{0,2}destroy|--?destroy=true)$/.test(word)))
@@ -53,9 +72,7 @@ export function mayBeDestroy(): boolean {
       .slice(words.indexOf("apply") + 1)
       .filter(isSavedPlan)
       .some((plan) =>
-        /^Plan: 0 to add, 0 to change,/m.test(
-          outputOf(TERRAFORM_BINARY_NAME || "terraform", "show", "-no-color", plan),
-        ),
+        /^Plan: 0 to add, 0 to change,/m.test(outputOf(runningTerraform(), "show", "-no-color", plan)),
       );
   } catch {
     return true;

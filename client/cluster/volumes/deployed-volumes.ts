@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { VolumeOutput } from "../../../lib/contracts/output-format";
 import { UPLOAD_OUTPUT, VOLUME_SOURCES, VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
+import type { Template } from "../../stacks/template";
 import type { Plan } from "../../terraform/plan";
 
 /** A volume of a deployed cluster. */
@@ -30,6 +31,14 @@ export function volumesIn(outputs: object, agents: readonly string[]): DeployedV
   return clusters
     .filter((volumes) => clusters.length === 1 || volumes.some(({ host }) => agents.includes(host)))
     .flat();
+}
+
+/** The volumes that a synthesized stack declares on a cluster. Their values may be expressions. */
+export function declaredVolumes({ output = {} }: Template, cluster = ""): DeployedVolume[] {
+  return volumesOf(
+    cluster,
+    (output[`${VOLUMES_OUTPUT}${cluster}`]?.value ?? {}) as Record<string, VolumeOutput>,
+  );
 }
 
 /** The `uploads` of a volume, from the outputs of `lib/mesos/workloads/volumes/uploads/volume-upload.ts`. */

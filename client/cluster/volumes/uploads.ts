@@ -5,7 +5,12 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { UploadCheck, UploadManifest, UploadPreview } from "../../../lib/contracts/upload-format";
+import {
+  readManifest,
+  type UploadCheck,
+  type UploadManifest,
+  type UploadPreview,
+} from "../../../lib/contracts/upload-format";
 import { metadataOf, type Template } from "../../stacks/template";
 import { COMMAND, progress, warn } from "../../terminal/print";
 import { printable } from "../../terminal/text";
@@ -29,10 +34,8 @@ export function declaredUploads(template: Template, folder: string): DeclaredUpl
   return [...metadataOf(template)].flatMap(([address, { uploadFolder: asset }]) => {
     if (asset === undefined) return [];
     const directory = path.resolve(folder, asset);
-    const file = path.join(directory, "manifest.json");
-    if (!fs.existsSync(file)) return [];
-    const manifest = JSON.parse(fs.readFileSync(file, "utf8")) as UploadManifest;
-    return { address, asset, directory, manifest };
+    if (!fs.existsSync(path.join(directory, "manifest.json"))) return [];
+    return { address, asset, directory, manifest: readManifest(directory) };
   });
 }
 

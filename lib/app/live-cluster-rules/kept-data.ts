@@ -1,12 +1,11 @@
 /** Stops plans that would lose data because a key was forgotten, for the keys whose defaults `recordSettings` cannot compare. */
-import { Annotations, type TerraformStack } from "cdktf";
+import { type TerraformStack } from "cdktf";
 import { DEFAULT_HISTORY_GIB } from "../../monitoring/history";
 import type { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import type { GroupSettings } from "../settings/context-objects";
 import type { ContextName } from "../settings/schema";
 import { hasMonitoring, type Settings } from "../settings/settings";
-import { KEPT_PREFIX, type SettingsRecord } from "./deployed-settings";
 import { addCheck, keepAttribute } from "../../private/kept-value";
 
 /** A key of cdktf.json without which a deploy loses data. */
@@ -74,21 +73,11 @@ export function hostsKey(hasHosts: boolean): DataKey {
  *
  * @param record resource that Terraform checks first
  */
-export function keepData(
-  record: TerraformData,
-  settings: Settings,
-  others: DataKey[],
-  live: SettingsRecord,
-): void {
+export function keepData(record: TerraformData, settings: Settings, others: DataKey[]): void {
   for (const key of [monitoringKey(settings), ...others]) {
-    const attribute = `input.${KEPT_PREFIX}${key.name}`;
+    const attribute = `input.kept_${key.name}`;
     record.addOverride(attribute, terraformLiteral(key.text ?? NOTHING));
     if (key.isSet) continue;
-    // `cdktf deploy` can lose the end of Terraform's output, so the synth warns too.
-    const deployed = live[`${KEPT_PREFIX}${key.name}`] ?? NOTHING;
-    if (deployed !== NOTHING)
-      Annotations.of(record.cdktfStack).addWarning(`a deploy will be refused: ${refusal(key, deployed)}`);
-
     const recorded = `try(self.${attribute}, "${NOTHING}")`;
     keepAttribute(record, attribute, `"${NOTHING}"`);
     addCheck(record, "postcondition", `${recorded} == "${NOTHING}"`, refusal(key, `\${${recorded}}`));

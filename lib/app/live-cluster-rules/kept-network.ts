@@ -1,14 +1,13 @@
 import { DataAwsInstances } from "@cdktf/provider-aws/lib/data-aws-instances";
 import { DataAwsVpcs } from "@cdktf/provider-aws/lib/data-aws-vpcs";
 import { IamInstanceProfile as AwsInstanceProfile } from "@cdktf/provider-aws/lib/iam-instance-profile";
-import { Annotations, type ITerraformDependable, type TerraformStack, Token } from "cdktf";
+import { type ITerraformDependable, type TerraformStack, Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import type { NetworkAttributes } from "../../network/imported-network";
 import { addCheck, keepAttribute } from "../../private/kept-value";
 import { TerraformData } from "../../private/terraform-data";
 import type { Settings } from "../settings/settings";
-import type { SettingsRecord } from "./deployed-settings";
 import { recordSettings } from "./settings-check";
 
 /** A cluster in an existing VPC. */
@@ -75,29 +74,20 @@ function placeOf(network: NetworkAttributes): string {
 export function recordWithNetwork(
   stack: TerraformStack,
   settings: Settings,
-  live: SettingsRecord,
   cluster: PlacedCluster,
   network: NetworkAttributes,
 ): TerraformData {
   // An existing VPC has no flow logs of ours, so there is nothing to compare.
   const given = [...(settings.given ?? []), "flowLogDays" as const];
-  const record = recordSettings(stack, { ...settings, given }, live);
+  const record = recordSettings(stack, { ...settings, given });
   record.addOverride("input.existingVpc", network.vpcId);
   keepNetwork(stack, cluster, network);
   return record;
 }
 
-/**
- * Records the settings of a cluster without `network`, and stops the plan if the last deploy had that setting. The synth warns too,
- * because `cdktf deploy` can lose the end of Terraform's output.
- */
-export function recordWithoutNetwork(
-  stack: TerraformStack,
-  settings: Settings,
-  live: SettingsRecord,
-): TerraformData {
-  const record = recordSettings(stack, settings, live);
-  if (live.existingVpc) Annotations.of(stack).addWarning(forgottenNetwork(live.existingVpc));
+/** Records the settings of a cluster without `network`, and stops the plan if the last deploy had that setting. */
+export function recordWithoutNetwork(stack: TerraformStack, settings: Settings): TerraformData {
+  const record = recordSettings(stack, settings);
   record.addOverride("input.existingVpc", "");
   keepAttribute(record, "input.existingVpc", '""');
   const vpcId = 'try(self.input.existingVpc, "")';

@@ -4,7 +4,7 @@ import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import { namesakes } from "../../mesos/cluster/live-cluster-rules/same-name";
 import { waitFor } from "../../mesos/ssh/private-key";
 import { TerraformData } from "../../private/terraform-data";
-import { SETTINGS_RECORD } from "./deployed-settings";
+import { SETTINGS_RECORD } from "./settings-check";
 import type { Settings } from "../settings/settings";
 import { settingEnvName } from "../settings/schema";
 

@@ -1,11 +1,13 @@
-import { Annotations, type TerraformResourceLifecycle, type TerraformStack } from "cdktf";
+import { type TerraformResourceLifecycle, type TerraformStack } from "cdktf";
 import { TerraformData } from "../../private/terraform-data";
-import { type DeployedSettings, SETTINGS_RECORD } from "./deployed-settings";
 import { defaultSettings, type Settings } from "../settings/settings";
 import { SETTING_NAMES, type SettingName, variableName } from "../settings/schema";
 import { keepValue } from "../../private/kept-value";
 import { machineImageOf } from "../settings/choices";
 import { INSTEAD } from "../../contracts/condition-marks";
+
+/** Construct id of the resource that records the settings in the state. */
+export const SETTINGS_RECORD = "Settings";
 
 type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
@@ -23,7 +25,7 @@ const UNCOMPARED: readonly SettingName[] = [
 const isCompared = (name: SettingName) => !UNCOMPARED.includes(name);
 
 /** The key of a setting in the record. `tls` has one for each of its two defaults, so that a value is only compared with its own. */
-function keyOf(name: SettingName, { onOwnHosts }: Settings): keyof DeployedSettings {
+function keyOf(name: SettingName, { onOwnHosts }: Settings): string {
   return name === "tls" && !onOwnHosts ? "tlsOnAws" : name;
 }
 
@@ -34,15 +36,8 @@ function keyOf(name: SettingName, { onOwnHosts }: Settings): keyof DeployedSetti
  * Changes on purpose pass here; `MesosCluster` stops those that a live cluster cannot follow.
  *
  * A setting that is set nowhere keeps the value of the last deploy in the record, so that it can be compared.
- *
- * @param live the record of the last deploy, if a local state shows it
  */
-export function recordSettings(
-  stack: TerraformStack,
-  settings: Settings,
-  live: DeployedSettings,
-): TerraformData {
-  warnOfDefaults(stack, settings, live);
+export function recordSettings(stack: TerraformStack, settings: Settings): TerraformData {
   const recorded = SETTING_NAMES.filter(isCompared);
   const defaults = defaultSettings(settings).filter(isCompared);
   return new TerraformData(stack, SETTINGS_RECORD, {
@@ -55,22 +50,6 @@ export function recordSettings(
       ),
     },
   });
-}
-
-/**
- * Warns at synth about each default that `recordSettings` will refuse, as far as the deployed values are known then.
- *
- * This is needed because `cdktf deploy` can lose the end of Terraform's output: after a long plan, the error is missing.
- */
-function warnOfDefaults(stack: TerraformStack, settings: Settings, deployed: DeployedSettings): void {
-  for (const name of defaultSettings(settings).filter(isCompared)) {
-    const value = deployed[keyOf(name, settings)];
-    if (value === undefined || value === settings[name]) continue;
-    Annotations.of(stack).addWarning(
-      `${name} is not set, and its default ${JSON.stringify(settings[name])} differs from the deployed value ` +
-        `${JSON.stringify(value)}, so a deploy will be refused. ${keepLine(name, JSON.stringify(value))}`,
-    );
-  }
 }
 
 /**

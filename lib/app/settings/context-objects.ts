@@ -170,7 +170,7 @@ export const OUTBOUND = listOf(
 );
 
 /** `network`: an existing VPC. */
-export const NETWORK = objectOf<Omit<NetworkAttributes, "provider">>("network", {
+export const NETWORK = objectOf<Omit<NetworkAttributes, "provider" | "zones">>("network", {
   vpcId: TEXT,
   vpcCidr: TEXT,
   secondaryCidrs: optional(TEXTS),

@@ -4,7 +4,7 @@ import type { MesosCluster } from "../../mesos/cluster/aws/mesos-cluster";
 import { machineOutput, type MesosHost } from "../../mesos/ssh/mesos-host";
 import type { Settings } from "../settings/settings";
 
-/** Name of the output of `mesos` that `sock-shop` reads. It is the only one, and contains no secret. */
+/** Name of the output of `mesos` from which `sock-shop` learns of the cluster. It contains no secret. */
 export const CLUSTER_OUTPUT = "cluster";
 
 /** Data about the cluster that the stack `sock-shop` needs. */

@@ -1,8 +1,7 @@
-import { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { isAbsolute, join, relative } from "node:path";
 import {
   Annotations,
-  App,
   DataTerraformRemoteStateLocal,
   DataTerraformRemoteStateS3,
   LocalBackend,
@@ -12,6 +11,7 @@ import {
   type TerraformStack,
 } from "cdktf";
 import { refuseErroredState } from "../../private/errored-state";
+import { realPath, stackFolder } from "../../private/stack-paths";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
 import { keepRecordedBackend } from "../../private/recorded-backend";
@@ -125,19 +125,6 @@ export class StateLocation {
 
 function stateName(stackName: string): string {
   return `terraform.${stackName}.tfstate`;
-}
-
-/** Folder in which `cdktf` runs Terraform for a stack. */
-function stackFolder(stack: TerraformStack): string {
-  return join(realPath(App.of(stack).outdir), "stacks", stack.node.id);
-}
-
-/** Resolves the symbolic links in a path, of which the last folders may not exist yet. */
-function realPath(path: string): string {
-  const absolute = resolve(path);
-  return existsSync(absolute)
-    ? realpathSync(absolute)
-    : join(realPath(dirname(absolute)), basename(absolute));
 }
 
 function s3Object({ bucket, region, prefix }: S3State, stackName: string) {

@@ -5,6 +5,7 @@ import { terraformLiteral } from "../../private/terraform-literal";
 import { withMetadata } from "../../private/with-metadata";
 import type { ApplicationPlan } from "../application-plan";
 import { missingVariablesText } from "../../contracts/data-losses";
+import { deployedHashOf } from "../../private/construct-paths";
 
 /**
  * Records which variables of an application have values, and stops a plan that lacks one of them. Terraform keeps the old entry of each missing variable,
@@ -14,9 +15,10 @@ import { missingVariablesText } from "../../contracts/data-losses";
  */
 export function keepVariables(
   launcher: Construct,
-  { node }: Construct,
+  application: Construct,
   { services, variables, unsetSecrets }: ApplicationPlan,
 ): void {
+  const { node } = application;
   const missing = [...variables].filter(([, { state }]) => state === "missing").map(([name]) => name);
   const entries = missing.map((name) => `try(self.input.${keyOf(name)}, "")`);
   const lost = `compact([${entries.join(", ")}])`;
@@ -33,7 +35,7 @@ export function keepVariables(
     ...(missing.length > 0 ? [check] : []),
     ...(unsetSecrets.length > 0 ? [secretsCheck] : []),
   ];
-  const record = new TerraformData(launcher, `Variables-${node.addr.slice(-8)}`, {
+  const record = new TerraformData(launcher, `Variables-${deployedHashOf(application)}`, {
     input: Object.fromEntries(
       [...variables].map(([name, { state }]) => [keyOf(name), state === "set" ? terraformLiteral(name) : ""]),
     ),

@@ -55,14 +55,19 @@ export interface MountedService {
 }
 
 /** The application's volume: the user's, one that the cluster can add, or none. */
-export type VolumeSource = IVolume | "cluster" | "none";
+type Source = IVolume | "cluster" | "none";
+
+/** An imported cluster adds one only for data that would be lost, and not for a cache. On AWS, the stack would need a provider for it. */
+export type VolumeSource = Source | "imported";
 
 /** Adds the folders, and the mounts by which `volumes_from` shares them. It reports each `VOLUME` that is not kept, or not known. */
 export function withImageVolumes<Planned extends MountedService>(
   services: readonly Planned[],
   uses: ImageUses,
-  source: VolumeSource,
+  given: VolumeSource,
 ): Planned[] {
+  const hasData = () => services.some((one) => needsVolume(one, useOf(one, uses)));
+  const source = given !== "imported" ? given : hasData() ? "cluster" : "none";
   const entries = services.flatMap(({ service }) => service.keys.volumes_from ?? []);
   const lenders = new Set(entries.map((entry) => entry.split(":")[0]));
   const done = new Map<Planned, { result: Planned; lent: PlannedMount[] }>();
@@ -108,7 +113,7 @@ function useOf(planned: MountedService, uses: ImageUses): ImageUse {
 function planOwn(
   planned: MountedService,
   use: ImageUse,
-  source: VolumeSource,
+  source: Source,
   lends: boolean,
 ): PlannedImageVolumes | undefined {
   const { service } = planned;
@@ -154,16 +159,28 @@ function disposablePaths(planned: MountedService, use: ImageUse): string[] {
   return [...new Set([...leftOut(planned), ...known])].filter((path) => !made.includes(path));
 }
 
+/** The known paths with data that no mount keeps. */
+function openPaths(planned: MountedService, use: ImageUse): string[] {
+  const taken = takenPaths(planned);
+  return knownVolumes(use).filter(
+    (path) => !taken.has(path) && !isInVolume(planned, path) && !isIdle(use, path),
+  );
+}
+
+function needsVolume(planned: MountedService, use: ImageUse): boolean {
+  const { keepImageVolumes: wish } = planned.service.options;
+  return (
+    planned.mounts.some(isOfVolume) || (wish ?? openPaths(planned, use).some((path) => !isCache(use, path)))
+  );
+}
+
 function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle): void {
   const { service, isJob } = planned;
   const reason = becauseOf(obstacle);
   if (service.options.keepImageVolumes)
     return service.refuse([], `keepImageVolumes cannot be true, ${reason}`);
   const { unread } = use.configuration;
-  const taken = takenPaths(planned);
-  const open = knownVolumes(use).filter(
-    (path) => !taken.has(path) && !isInVolume(planned, path) && !isIdle(use, path),
-  );
+  const open = openPaths(planned, use);
   const subject = `the image's VOLUME ${open.join(", ")}`;
   if (open.some((path) => !isCache(use, path)))
     service.refuse(
@@ -181,7 +198,7 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
 
 function obstacleOf(
   { service: { options }, properties, mounts }: MountedService,
-  source: VolumeSource,
+  source: Source,
 ): Obstacle | undefined {
   const advice = "give the application a volume";
   if (source === "none") return { cause: "its cluster is in another stack", fix: advice };

@@ -1,7 +1,6 @@
 /** Decides between `image` and `build`. Source: https://github.com/docker/compose/blob/main/pkg/compose/pull.go */
 import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
 import type { ImageConfiguration } from "../../mesos/workloads/images/lookup/image-configuration";
-import { NO_SUCH_IMAGE } from "../../contracts/script-lines";
 import type { Findings, Level } from "../reading/findings";
 import { find, mapServices, membersOf, type Tree, withMember } from "../reading/tree";
 
@@ -43,5 +42,5 @@ function mayPull(service: Tree): boolean {
 /** Agents may reach a registry that this computer does not. So without an answer, a written policy holds. */
 function reasonToBuild(image: ImageConfiguration | undefined, hasPolicy: boolean): string | undefined {
   if (image?.isLocal) return "it was found only on this computer";
-  return !hasPolicy || image?.unread?.includes(NO_SUCH_IMAGE) ? image?.unread : undefined;
+  return !hasPolicy || image?.isMissing ? image?.unread : undefined;
 }

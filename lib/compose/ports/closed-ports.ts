@@ -1,5 +1,4 @@
 /** The reasons why a port that a Compose file publishes stays closed. */
-import { ONE_ADDRESS, ONLY_LOCALHOST } from "../../contracts/port-reasons";
 import type { Routers } from "../../mesos/access/routes/routers";
 import { DNS_PORT } from "../../contracts/ports";
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
@@ -26,6 +25,8 @@ export interface Closure {
   readonly reason: string;
   /** Given if the user probably wants the port open. */
   readonly fix?: string;
+  /** Whether the file binds it to one address. The command `new` warns if its route opens such a port. */
+  readonly isBound?: boolean;
 }
 
 const EVERYONE = "0.0.0.0/0";
@@ -39,10 +40,10 @@ export function hostPortOf({ published = "0" }: Port): number {
 export function closureOf(planned: PlannedService, port: Port, context: PortContext): Closure | undefined {
   const { target, protocol, host_ip: address = "" } = port;
   if (planned.isOffline) return { reason: "all networks of the service are internal" };
-  if (isLoopback(address)) return { reason: ONLY_LOCALHOST };
+  if (isLoopback(address)) return { reason: "the file publishes it only on localhost", isBound: true };
   const danger = dangerOf(planned.service, port);
   if (danger !== undefined) return { reason: danger };
-  if (!isEverywhere(address)) return { reason: ONE_ADDRESS };
+  if (!isEverywhere(address)) return { reason: "the file publishes it on one address only", isBound: true };
   if (hostPortOf(port) === 0) return { reason: "the file gives it no fixed port of the host" };
   if (protocol !== "tcp" && protocol !== "udp") return { reason: "only TCP and UDP can be published" };
   if (protocol === "tcp" && isGuarded(planned, target, context.cidrs))

@@ -20,7 +20,7 @@ export interface OwnProxy {
 export interface PortSummary {
   readonly open: readonly ListedPort[];
   /** The reason follows "because". */
-  readonly closed: readonly (ListedPort & { readonly reason: string })[];
+  readonly closed: readonly (ListedPort & { readonly reason: string; readonly isBound?: boolean })[];
   readonly ownProxy?: OwnProxy;
 }
 
@@ -31,7 +31,9 @@ export function portSummary(services: readonly ServiceWithPorts[], getsRoute = f
     .filter((port) => !getsRoute || !isWebPort(port));
   return {
     open: all.flatMap(({ closure, ...port }) => (closure ? [] : port)),
-    closed: all.flatMap(({ closure, ...port }) => (closure ? { ...port, reason: closure.reason } : [])),
+    closed: all.flatMap(({ closure, ...port }) =>
+      closure ? { ...port, reason: closure.reason, isBound: closure.isBound } : [],
+    ),
     ownProxy: getsRoute ? undefined : ownProxyOf(services),
   };
 }

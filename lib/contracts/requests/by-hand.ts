@@ -25,7 +25,10 @@ export interface ByHandRequests {
    * of a tag until the next pull.
    */
   "set-image": { params: { name: string; image: string; generation: number }; result: undefined };
-  /** The records for a new master. With `isLast`, this one starts no more runs, and waits for those that have begun. */
+  /**
+   * The records for a new master, after those that this one has got and not used yet. With `isLast`, this one starts no more runs,
+   * and waits for those that have begun.
+   */
   "hand-over": { params: { isLast?: boolean }; result: HandOver[] };
 }
 

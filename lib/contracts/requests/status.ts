@@ -17,7 +17,9 @@ export interface ReplicaStatus {
   readonly state: string;
   /** The last decision of this master's launcher, for people. */
   readonly decision?: string;
-  /** Only present if the launcher's process does not run on this master. The three values above are then old. */
+  /** Only present if another master manages the replica. */
+  readonly is_standby?: boolean;
+  /** Only present if the launcher's process does not run on this master. The values from `restarts` on are then old. */
   readonly launcher_down?: boolean;
   /** Only if it runs nowhere: the last end of its task, or of the task that failed to fill its volumes. */
   readonly last_state?: string | null;
@@ -27,6 +29,8 @@ export interface ReplicaStatus {
   readonly lacks_room?: boolean;
   /** Only of a replica with `memoryLimitMiB` that runs again: how it has run out of memory within the last hour. */
   readonly out_of_memory?: string;
+  /** Only present if its last update was rolled back: the cause. */
+  readonly rolled_back?: string;
   /** The damaged files that its service needs on this master, if there are any. */
   readonly damaged?: readonly string[];
   /** The stack that it has left, if no other has taken it over. */

@@ -2,7 +2,7 @@ import type { Construct } from "constructs";
 import { Token } from "cdktf";
 import { LAB_ARTIFACTS } from "../../contracts/context-keys";
 import { ValidationError } from "../../errors";
-import { refuseUnknownProperties } from "../../private/unknown-properties";
+import { checkedProps } from "../../private/checked-props";
 import type { ArtifactRoute } from "../../machine/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
 import type { ArtifactSource } from "../../machine/artifact-source";
@@ -103,7 +103,7 @@ function givenRoutes(
   }
   return sources.map(({ _route, _options }, index) => {
     const struct = _route.kind === "apt" ? "AptPackage" : "DownloadOptions";
-    refuseUnknownProperties(scope, struct, _options, `artifacts.${name}[${index}].`);
+    checkedProps(scope, struct, _options, `artifacts.${name}[${index}].`);
     const problem = routeProblem(name, _route) ?? trustProblem(throughMirror(_route, mirror));
     if (problem !== undefined) throw new ValidationError(scope, `'artifacts.${name}[${index}]' ${problem}`);
     return throughMirror(_route, mirror);

@@ -95,17 +95,17 @@ export function checkPrivateKey(
 /**
  * Makes every resource that the constructs contain so far wait for a check, except resources of other stacks.
  *
- * @param earlier a resource that comes before the check
+ * @param earlier resources that come before the check
  */
 export function waitFor(
   check: TerraformData,
   constructs: readonly Construct[],
-  earlier?: TerraformData,
+  ...earlier: (TerraformData | undefined)[]
 ): void {
   const stack = TerraformStack.of(check);
   const address = dependable(check);
   for (const node of new Set(constructs.flatMap((construct) => construct.node.findAll()))) {
-    if (node === check || node === earlier) continue;
+    if (node === check || earlier.some((one) => one === node)) continue;
     if (!(node instanceof TerraformResource) || TerraformStack.of(node) !== stack) continue;
     node.dependsOn = [...(node.dependsOn ?? []), address];
   }

@@ -23,7 +23,9 @@ export function localStep<Name extends StepName>(
   const environment = (known: unknown) => stepEnvironment({ name, input: withTemplates(known) });
   return {
     type: "local-exec",
-    command: `${NODE} "\${path.module}/${stepProgram(scope)}" ${name}`,
+    // Terraform's error quotes the command, but not the interpreter.
+    interpreter: ["/bin/sh", "-c", `${NODE} "$0" "$1"`, `\${path.module}/${stepProgram(scope)}`],
+    command: name,
     environment:
       typeof input === "function"
         ? (Lazy.anyValue({ produce: () => environment(input()) }) as unknown as Record<string, string>)

@@ -1,20 +1,21 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { Token } from "cdktf";
+import { type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
-import { VALUE_PREFIX } from "../../contracts/spec-record";
 import type { Forwarding } from "../../contracts/summary-format";
 import type { TaskSpec } from "../../contracts/task-spec";
-import { refuseUnknownProperties } from "../../private/unknown-properties";
+import { checkedProps } from "../../private/checked-props";
 import { withMetadata } from "../../private/with-metadata";
 import { localStep } from "../ssh/step";
 import { ApplicationUpdate } from "./deployment/application-update";
 import { generationTrigger, installOnLaunchers, KEEP_GENERATION } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import { withMounts } from "./task-definitions/mount-info";
-import { markedSpec, specTriggers } from "./task-definitions/spec-record";
+import { markedSpec, withLazyTexts } from "./task-definitions/spec-record";
 import { TASK_DOMAIN } from "../../contracts/task-domain";
 import { routeSecrets } from "./task-definitions/routing";
 import { serviceSpec } from "./task-definitions/task-spec";
+import { addEnvironment, addSecret } from "./task-properties/added-variables";
+import type { TaskSecret } from "./task-properties/task-secret";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
@@ -23,11 +24,13 @@ import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { withImageVolumes } from "./image-volumes/task-store";
 import { mountedUploads } from "./volumes/uploads/upload-users";
-import { connectTask, declareTask } from "./deployment/task-registration";
+import { connectTask, declareTask, updateTask, versionTriggers } from "./deployment/task-registration";
+import { allowTo } from "./deployment/connections";
 import { Launcher } from "./deployment/launcher";
 import { HealthCheck } from "./task-properties/health-check";
 import { UpdateStrategy } from "./task-properties/update-strategy";
 import { withSecretHashes } from "./deployment/terraform-secrets";
+import { firstUrl, type Site, sitesOf } from "./deployment/urls";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
@@ -48,26 +51,36 @@ export class MesosTask extends Construct {
    */
   public readonly _published: readonly Forwarding[];
 
+  /**
+   * Its routes, and its sites at its own ports 80 and 443.
+   *
+   * @internal
+   */
+  public readonly _sites: readonly Site[];
+
   /** Every port it listens on. */
   readonly #listens: readonly number[];
+  readonly #props: MesosTaskProps;
+  readonly #task: CompleteTask;
   #spec: TaskSpec;
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "MesosTaskProps", props);
+    props = checkedProps(this, "MesosTaskProps", props);
     const spec = completed(this, props);
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
-    this.#spec = specOf(this, spec);
+    [this.#props, this.#task, this.#spec] = [props, spec, specOf(this, spec)];
     this.taskName = props.taskName;
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
     this.#listens = listenedPorts(spec);
     this._published = forwardings(spec);
+    this._sites = sitesOf(spec);
 
     const resource = new NullResource(this, "Resource", {
       triggers: {
-        ...specTriggers(this, this.#spec),
+        ...versionTriggers(this, spec, this.#spec),
         ...launcherTriggers(launcher),
         ...generationTrigger(),
         ...volumeTriggers(spec),
@@ -80,7 +93,7 @@ export class MesosTask extends Construct {
       installs: {
         name: spec.taskName,
         isJob: false,
-        spec: markedSpec(this.#spec).json,
+        spec: markedSpec(withLazyTexts(this, this.#spec)).json,
         amendment: launcher.amendments.of(spec.taskName),
         startTimeoutSec: Token.isUnresolved(spec.startTimeoutSec) ? undefined : spec.startTimeoutSec,
         isOfWholeUpdate: ApplicationUpdate.of(this) !== undefined,
@@ -94,6 +107,16 @@ export class MesosTask extends Construct {
   }
 
   /**
+   * URL of the task's first route that is neither a wildcard nor a redirect, like `https://notes.example.com/api`: a Terraform value,
+   * without a final slash. A route without a `host` has the address of the load balancer, or else of an agent.
+   *
+   * @throws ValidationError if the task has no such route
+   */
+  public get url(): string {
+    return firstUrl(this, this._sites, () => Launcher.of(this.#task.cluster).entrance());
+  }
+
+  /**
    * A link to this task, for the `links` of other tasks and jobs on its cluster.
    *
    * @throws ValidationError if the task does not have `port`, or has several ports and the options name none
@@ -103,20 +126,56 @@ export class MesosTask extends Construct {
   }
 
   /**
-   * Gives the task another command and other variables. All other properties must stay the same, and there must be no `files`.
+   * Lets the task connect to a database or a cache in the VPC. It adds an outbound rule to the agents' security group, and an inbound rule
+   * to that of the target, which must have no inline `ingress` rules. Security groups know only machines, so the rules apply to all tasks of the cluster.
+   *
+   * @param target a security group or its id, or a resource of RDS, DocumentDB, ElastiCache or MemoryDB that names exactly one
+   * @param port TCP port; by default that of the resource
+   * @throws ValidationError if the cluster is not on AWS, or the group or the port is not clear
+   */
+  public allowTo(target: ITerraformDependable | string, port?: number): void {
+    allowTo(this, this.#task.cluster, target, port);
+  }
+
+  /**
+   * Sets an environment variable, as if it were in `environment`. It replaces one of that name, also one from a Compose file.
+   *
+   * @param value may have Terraform values
+   * @throws ValidationError if the name or the value is not valid, or the program has a secret of that name
+   */
+  public addEnvironment(name: string, value: string): void {
+    addEnvironment(this, this.#task, name, value);
+    this.#update();
+  }
+
+  /**
+   * Sets a secret environment variable, as if it were in `secrets`. It replaces a plain variable of that name, or one from a Compose file.
+   *
+   * @throws ValidationError if the name or the secret is not valid, or the program has a secret of that name
+   */
+  public addSecret(name: string, secret: TaskSecret): void {
+    addSecret(this, this.#task, name, secret);
+    this.#update();
+  }
+
+  /**
+   * Gives the task another command and other variables.
    *
    * @internal
    */
-  public _redefine(props: MesosTaskProps): void {
-    const spec = completed(this, props);
-    this.#spec = specOf(this, spec);
+  public _redefine({
+    shellCommand,
+    environment = {},
+  }: Pick<MesosTaskProps, "shellCommand" | "environment">): void {
+    Object.assign(this.#task, { shellCommand, environment });
+    this.#update();
+  }
+
+  #update(): void {
     const resource = this.node.defaultChild as NullResource;
-    const others = Object.entries(resource.triggersInput ?? {}).filter(
-      ([name]) => !name.startsWith(VALUE_PREFIX),
-    );
-    resource.triggers = { ...Object.fromEntries(others), ...specTriggers(this, this.#spec) };
-    Launcher.of(props.cluster).followed.add(this.#spec, resource);
-    resource.provisioners = installation(this, props, spec, this.#spec);
+    this.#spec = specOf(this, this.#task);
+    resource.provisioners = installation(this, this.#props, this.#task, this.#spec);
+    updateTask(this, this.#task, this.#spec, { installed: resource, version: resource });
   }
 }
 

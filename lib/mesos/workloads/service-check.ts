@@ -1,6 +1,6 @@
 import { Construct } from "constructs";
 
-import { refuseUnknownProperties } from "../../private/unknown-properties";
+import { checkedProps } from "../../private/checked-props";
 import type { IMesosCluster } from "./i-mesos-cluster";
 import { Launcher } from "./deployment/launcher";
 import { RawBlock } from "../../private/raw-block";
@@ -34,7 +34,7 @@ const OUTPUT = "services";
 export class ServiceCheck extends Construct {
   constructor(scope: Construct, id: string, props: ServiceCheckProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "ServiceCheckProps", props);
+    props = checkedProps(this, "ServiceCheckProps", props);
     const { address = "http://127.0.0.1:5052/", cluster } = props;
     validateForm(
       this,

@@ -13,7 +13,7 @@ import {
   variantOf,
 } from "../../../lib/contracts/image-manifest";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../../lib/contracts/image-settings";
-import { WRONG_MACHINE } from "../../../lib/contracts/script-lines";
+import { WRONG_PLATFORM } from "../../../lib/contracts/script-lines";
 
 const [DOCKER, OCI] = ["application/vnd.docker.distribution.manifest", "application/vnd.oci.image"];
 const MANIFEST = `${DOCKER}.v2+json`;
@@ -114,7 +114,7 @@ function variantIn({ type = "", body }: Part): string | undefined {
 function wrongMachine(names: readonly string[]): Error {
   const list = [...new Set(names)].sort().join();
   return new Error(
-    `${WRONG_MACHINE} ${list}, and the agents are ${MACHINE}; build it with: docker build --platform ${MACHINE}`,
+    `${WRONG_PLATFORM} the image is for ${list}, and the agents are ${MACHINE}; build it with: docker build --platform ${MACHINE}`,
   );
 }
 

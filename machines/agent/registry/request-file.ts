@@ -6,7 +6,7 @@ import {
   RegistryClient,
   type Request,
 } from "../../../lib/contracts/registry-client";
-import { NO_SUCH_IMAGE } from "../../../lib/contracts/script-lines";
+import { IMAGE_NOT_FOUND } from "../../../lib/contracts/script-lines";
 import { parseJson } from "../../runtime/model/definition";
 import { Curl, type Run } from "./curl";
 
@@ -58,10 +58,10 @@ export function requestFile(
 
 function refusal({ status, body }: Answer, usedLogin: string | undefined): string {
   const reason = reasonIn(body) || "it gives no reason";
-  if (status === 404) return `${NO_SUCH_IMAGE} or tag: ${reason}`;
+  if (status === 404) return `has no such image or tag: ${reason} ${IMAGE_NOT_FOUND}`;
   if (status !== 401 && status !== 403) return `answers ${status}: ${reason}`;
   return usedLogin === undefined
-    ? `needs a login, or ${NO_SUCH_IMAGE}: ${reason}; set 'registryAuth'`
+    ? `needs a login, or has no such image: ${reason}; set 'registryAuth' ${IMAGE_NOT_FOUND}`
     : `refuses the login ${usedLogin}: ${reason}`;
 }
 

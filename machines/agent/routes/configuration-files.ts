@@ -46,7 +46,8 @@ export class ConfigurationFiles {
       secret,
       listed + draft + files.read(paths.lua) + (files.read(paths.logins) ?? "") + packages,
     );
-    const text = draft.replace(around.id, id);
+    // One line has it twice. Texts of routes may look the same, and come later.
+    const text = draft.replace(/@ID@(.*)@ID@/, (_, between: string) => `${id}${between}${id}`);
     const marks = routes.map((route) => JSON.stringify([route, list.get(route.host), packages]));
     if (text !== files.read(paths.configuration)) {
       // Routes do not depend on each other, and HAProxy needs two seconds to check 1,000 with their certificates.

@@ -6,7 +6,7 @@
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
-import { NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
+import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 /** All that a configuration depends on, apart from the routes. */
 export interface ProxySettings {
@@ -133,7 +133,7 @@ frontend web
   http-request set-var(proc.replicas) lua.follow if !{ var(proc.replicas) -m found } || { stopping } || { path ${STATE_PATH} }
   http-request return status 503 content-type text/plain string "This router closes.\\n" ${NAME_REPLICAS} if own closes
   http-request return status 200 content-type text/plain lf-string "%[lua.checked]\\n" if { path ${HEALTH_PATH} }
-  http-request return status 200 content-type text/plain lf-string "router ${id} %[lua.state]\\n" ${NAME_REPLICAS} if { path ${STATE_PATH} }
+  http-request return status 200 content-type text/plain lf-string "router ${id} %[lua.state]\\n" hdr ${CONFIGURATION_HEADER} ${id} ${NAME_REPLICAS} if { path ${STATE_PATH} }
   # an application might read another name in it than the router does
   http-request deny deny_status 400 if { req.fhdr(host) -m sub , @ / }
   http-request disable-l7-retry unless METH_GET or METH_HEAD

@@ -6,7 +6,7 @@ import type { HaproxyState } from "./haproxy";
 import { routerPaths, STATE_PATH } from "./paths";
 import { requestCounts, withoutRequests } from "./requests";
 import { RoutesFollower } from "./routes-follower";
-import { REPLICAS_HEADER } from "../../../lib/contracts/router";
+import { CONFIGURATION_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 const ANSWER_MS = 2000;
 
@@ -43,14 +43,10 @@ export function askHaproxy(connection: RequestOptions): Promise<HaproxyState | u
       done(state);
     };
     const timer = setTimeout(finish, ANSWER_MS);
-    const request = get({ ...connection, path: STATE_PATH }, (response) => {
-      let body = "";
-      response.on("data", (part) => (body += part)).on("error", () => finish());
-      response.on("end", () => {
-        const configuration = /^router (\S+) /.exec(body)?.[1];
-        const replicas = response.headers[REPLICAS_HEADER] as string | undefined;
-        finish(replicas ? { configuration, replicas } : undefined);
-      });
+    const request = get({ ...connection, path: STATE_PATH }, ({ headers }) => {
+      const configuration = headers[CONFIGURATION_HEADER] as string | undefined;
+      const replicas = headers[REPLICAS_HEADER] as string | undefined;
+      finish(replicas ? { configuration, replicas } : undefined);
     }).on("error", () => finish());
   });
 }

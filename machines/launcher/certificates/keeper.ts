@@ -1,29 +1,24 @@
 /** Keeps a certificate for each name of a route. The leading master orders those that are missing or old, and the others copy them. */
 import { randomBytes } from "crypto";
+import type { Uncertified } from "../../../lib/contracts/router";
 import { type Certificate, parseCertificates } from "../../runtime/router/certificates";
 import { decrypt } from "../../runtime/router/encryption";
 import { share } from "../routes/router";
 import { certificateIn, servedCertificate } from "./chains";
 import type { Master } from "./master";
 import { order } from "./order";
-import {
-  afterLoss,
-  afterRefusal,
-  beginTry,
-  BEING_ORDERED,
-  isFresh,
-  mayTry,
-  noTries,
-  type Tries,
-  waitMin,
-} from "./rules";
+import { afterLoss, afterRefusal, beginTry, isFresh, mayTry, noTries, type Tries, waitMin } from "./rules";
 
 const LOOK_SEC = 5;
 
 /** The names that lack a certificate, each with the reason. Only the leading master orders, so only its reasons are current. */
-export function uncertified(master: Master): { host: string; reason: string }[] {
+export function uncertified(master: Master): Uncertified[] {
   const names = master.leads() ? master.dueNames() : [];
-  return names.map((host) => ({ host, reason: master.tries(host)?.reason || BEING_ORDERED }));
+  return names.map((host): Uncertified => {
+    const { count, reason } = master.tries(host) ?? {};
+    if (count === 0) return { host, awaits: "routers", reason: "the routers do not answer at this name yet" };
+    return reason ? { host, reason } : { host, awaits: "order", reason: "it is being ordered" };
+  });
 }
 
 export class Keeper {

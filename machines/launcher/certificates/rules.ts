@@ -12,10 +12,6 @@ const LOST_WAIT_MIN = 2880;
 /** How long routers may take to serve a new name. */
 const ROUTERS_SEC = 30;
 
-/** `await-routes` looks for these two reasons. */
-export const BEING_ORDERED = "it is being ordered";
-export const NOT_SERVED = "the routers do not answer at this name yet";
-
 /** The orders for a name that has no fresh certificate. Its file has one line: `COUNT here|away NEXT REASON`. */
 export interface Tries {
   readonly count: number;
@@ -23,6 +19,7 @@ export interface Tries {
   readonly isHere: boolean;
   /** The time of the next one. */
   readonly next: number;
+  /** The cause of the last failed order. It is empty before the first order, and while one runs. */
   readonly reason: string;
 }
 
@@ -46,7 +43,7 @@ export function isFresh({ renewAt }: Certificate, now: number): boolean {
 }
 
 export function noTries(now: number): Tries {
-  return { count: 0, isHere: false, next: now + ROUTERS_SEC, reason: NOT_SERVED };
+  return { count: 0, isHere: false, next: now + ROUTERS_SEC, reason: "" };
 }
 
 /** A wait ends early if the name has been corrected since the last try. */
@@ -61,7 +58,7 @@ export function waitMin(count: number): number {
 
 export function beginTry(last: Tries, isHere: boolean, now: number): Tries {
   const count = last.count + 1;
-  return { count, isHere, next: now + 60 * waitMin(count), reason: BEING_ORDERED };
+  return { count, isHere, next: now + 60 * waitMin(count), reason: "" };
 }
 
 export function afterRefusal({ count, isHere }: Tries, refusal: string, now: number): Tries {

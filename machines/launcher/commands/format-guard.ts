@@ -1,4 +1,5 @@
 /** Keeps masters and deploys of different formats apart. */
+import { FOLDER_UNIT } from "../../../lib/contracts/file-paths";
 import { FORMAT, FORMAT_FILE, FORMAT_OPTION } from "../../../lib/contracts/format";
 import type { Host } from "../../runtime/system/ports";
 import { installedRoot } from "../model/installed-root";
@@ -42,7 +43,7 @@ export function withFormatGuard(command: Command): Command {
 
 /** @throws Failure if this master has a launcher of another format, in this folder or in another one */
 export function requireFormat(host: Host): void {
-  for (const root of [host.paths.root, installedRoot(host)]) {
+  for (const root of [host.paths.root, installedRoot(host) ?? rootOfOlderFormat(host)]) {
     if (root === undefined || !host.files.exists(`${root}/bin`)) continue;
     const text = host.files.read(`${root}/${FORMAT_FILE}`);
     // A damaged file has no number, and is written again.
@@ -55,6 +56,11 @@ export function requireFormat(host: Host): void {
           "in the project that creates it: npx cdktf-mesos deploy",
       );
   }
+}
+
+/** A launcher that has yet to be migrated names its folder only in its unit. */
+function rootOfOlderFormat({ files, paths }: Host): string | undefined {
+  return /^ExecStart=(\/.*)\/bin\/run-task /m.exec(files.read(`${paths.units}/${FOLDER_UNIT}`) ?? "")?.[1];
 }
 
 /**

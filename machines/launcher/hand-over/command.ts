@@ -3,7 +3,7 @@ import type { Handler } from "../api/handler";
 import type { Context } from "../commands/command";
 import { type Job, jobNames, readJob } from "../jobs/job-files";
 import { readServices } from "../model/declared";
-import { holdJobs } from "./files";
+import { holdJobs, readHandOver } from "./files";
 import { jobHandOver } from "./jobs";
 import { serviceHandOver } from "./services";
 
@@ -14,6 +14,7 @@ export const handOver: Handler<"hand-over"> = {
   async run(context, { isLast }) {
     if (isLast) await finishJobs(context);
     return [
+      ...context.files.list(context.paths.handOver).flatMap((name) => readHandOver(context, name) ?? []),
       ...[...readServices(context).values()].map((service) => serviceHandOver(context, service)),
       ...jobsOf(context).map((job) => jobHandOver(context, job)),
     ];

@@ -3,15 +3,18 @@ import type { Completion, HandOver } from "../../../lib/contracts/hand-over-form
 import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
 import type { Scale } from "../../../lib/contracts/scale-format";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
+import { decrypt, encrypt } from "../../runtime/router/encryption";
 import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
-import { outgoingFrom } from "../commands/services/outgoing";
+import { outgoingFrom, outgoingServices } from "../commands/services/outgoing";
 import { pausedFile, unstartedFile } from "../commands/services/service-files";
 import type { DesiredTask } from "../commands/services/wanted";
 import { readCompletion, writeCompletion } from "../model/completion";
 import { servedFile, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
 import { currentPinWord } from "../pins/current";
+import { routerSecret } from "../routes/router";
+import { installRoutes, routesFile } from "../routes/service-routes";
 import { serveScales } from "../scaling/commands";
 import { readHandOver } from "./files";
 
@@ -23,15 +26,27 @@ export function serviceHandOver(host: Host, service: Service): HandOver {
   const completions = Object.fromEntries(
     wanted.map(({ id, replica }) => [replica, readCompletion(host, id)]),
   );
+  const outgoing = outgoingFrom(host, name);
+  const [routes, secret] = outgoing ? [host.files.read(routesFile(host, name)), routerSecret(host)] : [];
   return {
     name,
     hash: wanted[0]?.hash ?? "-",
     pin: currentPinWord(host, name),
     // After `--no-start`, the next deploy is meant to start it.
     pausedAt: isPaused && !host.files.exists(unstartedFile(host, name)) ? pausedAt : undefined,
-    outgoingFrom: outgoingFrom(host, name),
+    outgoingFrom: outgoing,
+    routes: routes && secret && encrypt(secret, routes.trimEnd()).toString("base64"),
     service: { completions, scale, hasServed },
   };
+}
+
+/** Gives a new master the routes of the outgoing services. Otherwise a renamed one would lose them before its successor is healthy. */
+export async function takeOverRoutes(host: Host): Promise<void> {
+  for (const name of outgoingServices(host)) {
+    const [handed, secret] = [readHandOver(host, name)?.routes, routerSecret(host)];
+    if (handed && secret && !host.files.exists(routesFile(host, name)))
+      await installRoutes(host, name, decrypt(secret, Buffer.from(handed, "base64")));
+  }
 }
 
 /** Undefined for any other deploy. A master that has the service keeps its own state, which may be newer. */

@@ -1,7 +1,7 @@
 /** The runs of tasks that the leading master remembers, with the reasons and messages that only `GET_TASKS` has. */
 import { labelIn } from "../../runtime/model/definition";
 import type { GetTasks, StatusV1 } from "../../runtime/model/mesos-json";
-import { exceededLimit, statusesOf } from "./memory";
+import { exceededLimit, type Status, statusesOf } from "./memory";
 
 export interface Attempt {
   /** The ids of the task, its framework and its agent. */
@@ -15,7 +15,7 @@ export interface Attempt {
   /** The time of its last status, or 0. */
   readonly changedAt: number;
   /** Its last status, apart from the one that the end of its framework adds. */
-  readonly status?: StatusV1;
+  readonly status?: Status;
 }
 
 /** Sorted, the oldest first. */

@@ -1,4 +1,4 @@
-import { FOLDER_UNIT } from "../../../lib/contracts/file-paths";
+import { FOLDER_FILE } from "../../../lib/contracts/file-paths";
 import type { Host } from "../../runtime/system/ports";
 
 /** The folder of the launcher on this master; undefined if it has none. */
@@ -6,6 +6,5 @@ export function installedRoot(host: {
   readonly files: Pick<Host["files"], "read">;
   readonly paths: Pick<Host["paths"], "units">;
 }): string | undefined {
-  const unit = host.files.read(`${host.paths.units}/${FOLDER_UNIT}`) ?? "";
-  return /^ExecStart=(\/.*)\/bin\/run-task /m.exec(unit)?.[1];
+  return host.files.read(`${host.paths.units}/${FOLDER_FILE}`)?.trim() || undefined;
 }

@@ -33,12 +33,15 @@ export function parseLimitation(text = ""): StatusV1["limitation"] {
   return { resources: name === undefined ? parseJson(text) : [{ name, scalar: { value: Number(value) } }] };
 }
 
+export type Status = StatusV1 & { readonly isKilledByAgent?: boolean };
+
 /** The statuses of a task, in which an end for lack of memory has our words as its message. */
-export function statusesOf({ statuses = [], limits }: TaskV1): readonly StatusV1[] {
+export function statusesOf({ statuses = [], limits }: TaskV1): readonly Status[] {
   const mayHaveGrown = limits !== undefined && statuses.some(({ state }) => state === "TASK_RUNNING");
   return statuses.map((status) => {
-    const message =
-      mayHaveGrown && isKilledByAgent(status) ? AGENT_OUT_OF_MEMORY : exceededLimit(status.limitation);
+    if (mayHaveGrown && isKilledByAgent(status))
+      return { ...status, message: AGENT_OUT_OF_MEMORY, isKilledByAgent: true };
+    const message = exceededLimit(status.limitation);
     return message === undefined ? status : { ...status, message };
   });
 }

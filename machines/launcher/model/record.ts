@@ -1,10 +1,11 @@
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
+import type { Decision } from "./decision";
 
 /** The state that the launcher keeps for a definition, for its next process and for reports. A reboot clears it. */
 export interface TaskRecord {
-  /** The last decision, in words: `start`, `go`, or `wait` or `standby` and the reason. */
-  readonly decision: string;
+  /** The last one; undefined before the first. */
+  readonly decision?: Decision;
   /** Whether it waits until an update has changed another replica. */
   readonly isQueued?: boolean;
   /** The last state of the current try: one of Mesos, `NO_SECRET` or `BAD_VOLUME`. Empty before the first. */
@@ -40,7 +41,6 @@ export interface Restarts {
 }
 
 export const NEW_RECORD: TaskRecord = {
-  decision: "",
   state: "",
   history: [],
   output: [],

@@ -92,7 +92,7 @@ async function acceptRoutes(
       [name, `${folder}/routes`, `${folder}/secrets`],
       { input: `${routeLines(host, [name, ...leaving]).join("\n")}\n` },
     );
-    const said = stderr.trimEnd().replace(/^accept-routes: /, "");
+    const said = stderr.trimEnd();
     if (code !== 0) throw new Failure(said || `${name}: the router's accept-routes exits with ${code}`);
     if (said !== "") host.log(said);
     return stdout.trimEnd();

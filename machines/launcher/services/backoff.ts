@@ -1,5 +1,5 @@
 /** Updates the record of a task with each try, and computes the delay of the next one. */
-import { WRONG_MACHINE } from "../../../lib/contracts/script-lines";
+import { WRONG_PLATFORM } from "../../../lib/contracts/script-lines";
 import type { Periods } from "../../runtime/model/periods";
 import type { Update } from "../daemon/part";
 import { exceededLimit, parseLimitation } from "../model/memory";
@@ -56,7 +56,7 @@ export function detailsOf({ message: original, reason, limitation }: Update): st
 export function refusalIn({ state, message = "" }: Update): string | undefined {
   if (state === "TASK_ERROR")
     return "Mesos refuses the definition (TASK_ERROR); correct the task and deploy again";
-  return state === "TASK_FAILED" ? new RegExp(`${WRONG_MACHINE} .*[^'\n]`).exec(message)?.[0] : undefined;
+  return state === "TASK_FAILED" ? message.split(`${WRONG_PLATFORM} `)[1]?.match(/.*[^'\n]/)?.[0] : undefined;
 }
 
 export interface Failed {

@@ -1,6 +1,7 @@
 import type { TaskId } from "../../runtime/model/ids";
 import { isLive } from "../../runtime/model/mesos-json";
 import type { Launcher, Update } from "../daemon/part";
+import { type Decision, decisionText } from "../model/decision";
 import { readRecord, recordFile, type TaskRecord } from "../model/record";
 import { backOff, detailsOf, type Failed, pauseLine, refusalIn, withLines, withState } from "./backoff";
 import { afterExit, type Exit } from "./restart-policy";
@@ -33,10 +34,11 @@ export class Recorder {
     this.saved = this.record;
   }
 
-  public decide(decision: string): void {
-    if (decision === this.record.decision) return;
+  public decide(decision: Decision): void {
+    const text = decisionText(decision);
+    if (text === decisionText(this.record.decision)) return;
     this.set({ decision });
-    if (decision !== "start" && decision !== "go") this.launcher.host.log(`${this.task.id}: ${decision}`);
+    if (decision !== "start" && decision !== "go") this.launcher.host.log(`${this.task.id}: ${text}`);
   }
 
   public setQueued(isQueued: boolean): void {

@@ -2,6 +2,7 @@
 import type { Periods } from "../../runtime/model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../../runtime/model/view";
 import { damageText } from "../model/damage";
+import type { Decision } from "../model/decision";
 import {
   hasCompleted,
   type Installed,
@@ -31,15 +32,6 @@ export interface ReconcileContext {
   readonly now: number;
   readonly periods: Periods;
 }
-
-/**
- * - `start`: launch the task
- * - `go`: it runs, and this host manages it
- * - `completed`: it has run to its end, and stays so
- * - `standby`: another host does
- * - `wait`: something must happen first
- */
-export type Decision = "start" | "go" | "completed" | `${"standby" | "wait"} ${string}`;
 
 export interface Ending {
   readonly task: Task;
@@ -86,7 +78,7 @@ function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: Re
   const endings = plan.endings.filter(({ task }) => !surplus.includes(task));
   if (at.mayLackScales) {
     for (const [definition, decision] of plan.decisions)
-      if (decision === "start") plan.decisions.set(definition, "wait another master may have scaled it");
+      if (decision === "start") plan.decisions.set(definition, { wait: "another master may have scaled it" });
   } else if (at.leads)
     endings.push(...surplus.map((task) => ({ task, why: "the service has fewer replicas now" })));
   return { ...plan, endings, retired: [...plan.retired, ...spares.flatMap(({ earlier }) => earlier)] };
@@ -142,7 +134,7 @@ function despiteDamage(plan: Plan, damaged: readonly string[]): Plan {
       (path) => path.endsWith(`/${definition.id}.json`) || path.endsWith(".amendment"),
     );
     if (needed !== undefined && decision === "start")
-      plan.decisions.set(definition, `wait ${damageText(needed)}`);
+      plan.decisions.set(definition, { wait: damageText(needed) });
   }
   return { ...plan, endings: [], retired: [], isUpdated: false };
 }
@@ -217,7 +209,7 @@ function planReplica(replica: Replica, at: ReconcileContext, plan: Plan): void {
     const mayReturn = !definition.hasVolumes && later.volumes === undefined && !definition.mayComplete;
     // Without a definition, this host would no longer end the remaining tasks.
     if (mayReturn || (at.leads && !live.every(isLater)))
-      plan.decisions.set(definition, `standby ${later.id} runs a later version`);
+      plan.decisions.set(definition, { standby: `${later.id} runs a later version` });
     else plan.retired.push(definition);
     plan.retired.push(...earlier);
     return;
@@ -246,33 +238,35 @@ function decide(
 ): Decision {
   const { wanted, live, awaited } = replica;
   // Without a leader it is unknown which tasks run, so nothing may change.
-  if (leader === undefined) return "wait no leading master answers";
+  if (leader === undefined) return { wait: "no leading master answers" };
   // One task is enough, whichever master launched it. A task on a departing agent needs a successor, so it does not count.
   const same = live.find(({ hash, isMoving }) => hash === definition.hash && !isMoving);
-  if (same !== undefined) return leads ? "go" : `standby ${same.id} runs`;
-  if (hasCompleted(definition)) return leads ? "completed" : "standby it has completed";
+  if (same !== undefined) return leads ? "go" : { standby: `${same.id} runs` };
+  if (hasCompleted(definition)) return leads ? "completed" : { standby: "it has completed" };
   const isWanted = definition.id === wanted.id;
   const others = live.filter(({ hash }) => hash !== definition.hash);
   const replaces = ({ hash, generation }: Task): boolean =>
     isWanted ? generation > wanted.declaredAt : hash === wanted.hash || generation > definition.generation;
   // That task takes the place of this definition in a few seconds, unless it fails.
   const justUp = others.find((task) => task.isHealthy && replaces(task));
-  if (justUp !== undefined) return `wait ${justUp.id} has just come up`;
-  if (isWanted && awaited !== undefined) return `wait ${awaited} must be updated first`;
+  if (justUp !== undefined) return { wait: `${justUp.id} has just come up` };
+  if (isWanted && awaited !== undefined) return { wait: `${awaited} must be updated first` };
   // Such a service never has two tasks of one replica.
   const other = others[0] ?? stopping?.find((task) => task.replica === wanted.replica);
   if (other !== undefined && (definition.stopsFirst || replica.definition.stopsFirst))
-    return `wait ${other.id} must end first`;
+    return { wait: `${other.id} must end first` };
   // One failed check must not bring an old version back.
   const later = others.find((task) => isLaterThan(wanted, task));
-  if (later !== undefined) return `standby ${later.id} runs a later version`;
+  if (later !== undefined) return { standby: `${later.id} runs a later version` };
   // They may still run the replica.
   if (!isSettled)
-    return `wait ${leader.lacking} ${leader.lacking === 1 ? "agent has" : "agents have"} not come back to the new leader`;
+    return {
+      wait: `${leader.lacking} ${leader.lacking === 1 ? "agent has" : "agents have"} not come back to the new leader`,
+    };
   // Its last update decides whether the next try must wait.
-  if (replica.hasEnded) return "wait its last task has just ended";
+  if (replica.hasEnded) return { wait: "its last task has just ended" };
   if (definition.mayComplete && mayLackCompletions)
-    return "wait another master may know that it has completed";
+    return { wait: "another master may know that it has completed" };
   // One host alone starts tasks, so that no replica is started twice.
-  return leads ? "start" : `standby ${leader.address} leads`;
+  return leads ? "start" : { standby: `${leader.address} leads` };
 }

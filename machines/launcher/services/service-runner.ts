@@ -2,6 +2,7 @@ import { isLive } from "../../runtime/model/mesos-json";
 import { groupBy, isSettled, type Task } from "../../runtime/model/view";
 import type { Completions } from "../completions/keeper";
 import { mustServe } from "../completions/rules";
+import type { Decision } from "../model/decision";
 import type { Launcher, Part, PollIntervals, Update } from "../daemon/part";
 import type { Departures } from "../feed/departures";
 import { hasCompleted, type Installed, inUse, type Service } from "../model/declared";
@@ -12,7 +13,7 @@ import { Endings } from "./endings";
 import { nextRestarts } from "./followers";
 import { isFixed, type PendingReplica, precedenceOf } from "./precedence";
 import type { Recorder } from "./recorder";
-import { type Decision, type Plan, planService } from "./restart-and-update-rules";
+import { type Plan, planService } from "./restart-and-update-rules";
 import { retire } from "./retirement";
 import { markServed } from "./served";
 import { Slot } from "./slot";
@@ -207,13 +208,13 @@ export class ServiceRunner implements Part {
   }
 
   private startOrWait(definition: Installed): Decision {
-    if (!this.removals.isCurrent) return "wait another master may know that it was removed";
+    if (!this.removals.isCurrent) return { wait: "another master may know that it was removed" };
     if (this.starts.has(definition.replica)) return "start";
     const pending = (): Installed[] => [...this.starts.values()].map(({ slot }) => slot.definition);
     const keeper = this.room.keptFrom(definition, pending);
     return keeper === undefined
       ? "start"
-      : `wait the free room is kept for ${keeper}, which has its volumes there`;
+      : { wait: `the free room is kept for ${keeper}, which has its volumes there` };
   }
 
   private async start(slot: Slot): Promise<void> {

@@ -1,11 +1,11 @@
 import { nextLookSec } from "../../runtime/model/periods";
 import type { Launcher } from "../daemon/part";
+import { type Decision, isStandby } from "../model/decision";
 import type { Installed } from "../model/declared";
 import { withoutFailures } from "../model/record";
 import { Attempt, fits, type Outcome } from "./attempt";
 import { restOf } from "./backoff";
 import { Recorder } from "./recorder";
-import type { Decision } from "./restart-and-update-rules";
 
 const NO_ROOM = "no sufficient offer: no agent has room for it";
 
@@ -63,13 +63,13 @@ export class Slot {
   public decide(decision: Decision, first: string | undefined): number {
     const { clock, periods } = this.launcher.host;
     const now = clock.elapsed();
-    if (decision === "go" || decision === "completed" || decision.startsWith("standby"))
+    if (decision === "go" || decision === "completed" || isStandby(decision))
       [this.obstacle, this.yieldedAt, this.lacksRoom] = [undefined, undefined, false];
     const yields =
       decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.ROOM_SEC;
     this.mayStart = decision === "start" && !yields;
-    if (yields) this.recorder.decide(`wait ${first} must start first`);
-    else this.recorder.decide(this.mayStart && this.obstacle ? `wait ${this.obstacle}` : decision);
+    if (yields) this.recorder.decide({ wait: `${first} must start first` });
+    else this.recorder.decide(this.mayStart && this.obstacle ? { wait: this.obstacle } : decision);
     return this.mayStart ? Math.max(this.rest, this.pausedUntil - now, 0) : Infinity;
   }
 

@@ -29,8 +29,7 @@ interface Result {
 async function resultOf(host: Host, view: View, start: Start): Promise<Result> {
   const text = await readNote(host, view, { ...start, task: start.id }, IMAGE_HEALTH_FILE);
   const [word, ...lines] = text?.split("\n") ?? [];
-  const output = lines.map((line) => line.replace(/^health check: /, "")).join(" ");
-  return { isGood: word === "none" || word === "passed", output: oneLine(output) };
+  return { isGood: word === "none" || word === "passed", output: oneLine(lines.join(" ")) };
 }
 
 function isWatched(definition: TaskInfo | undefined): boolean {

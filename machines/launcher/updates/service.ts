@@ -66,6 +66,12 @@ export function currentUpdate(host: Host, { name, wanted }: Service): ServiceUpd
   return update?.generation === wanted[0]?.declaredAt ? update : undefined;
 }
 
+/** The cause of the rollback that has brought the wanted version, if one has. */
+export function rollbackCause(host: Host, { name, wanted }: Service): string | undefined {
+  const update = readUpdate(host, name);
+  return update && update.generation + 1 === wanted[0]?.declaredAt ? update.cause : undefined;
+}
+
 export function wantedDefinitions(host: Host, { wanted }: Service): TaskInfo[] {
   return wanted.flatMap(({ id }) => readDefinition(host, id) ?? []);
 }

@@ -47,6 +47,8 @@ export interface Ec2CallOptions {
 
 /** A request to AWS. */
 export interface AwsRequest {
+  /** @default "POST" */
+  readonly method?: string;
   /** @default "eu-west-1" */
   readonly region?: string;
   /** @default "/" */
@@ -126,11 +128,11 @@ async function callEc2(
 async function send(
   url: string,
   service: string,
-  { region = "eu-west-1", path = "/", headers, body }: AwsRequest,
+  { method = "POST", region = "eu-west-1", path = "/", headers, body }: AwsRequest,
 ): Promise<string> {
   // moto reads the service and the region from here, and checks no signature
   const authorization = `AWS4-HMAC-SHA256 Credential=AKIAEXAMPLE/20260101/${region}/${service}/aws4_request`;
-  const answer = await fetch(url + path, { method: "POST", headers: { authorization, ...headers }, body });
+  const answer = await fetch(url + path, { method, headers: { authorization, ...headers }, body });
   const text = await answer.text();
   if (!answer.ok) throw new Error(`${service}: ${String(body).slice(0, 200)}: ${text}`);
   return text;

@@ -2,7 +2,7 @@
 const REGISTRIES = ["registry.terraform.io", "registry.opentofu.org"];
 
 /**
- * Environment variables that make Terraform use running providers, without access to the network.
+ * Environment variables that make Terraform and cdktf use running providers, without access to the network.
  *
  * @param addresses `host:port` by the provider's name
  * @see https://developer.hashicorp.com/terraform/plugin/debugging
@@ -14,6 +14,8 @@ export function reattachEnvironment(addresses: Readonly<Record<string, string>>)
   return {
     TF_REATTACH_PROVIDERS: JSON.stringify(Object.fromEntries(entries)),
     CHECKPOINT_DISABLE: "1",
+    // cdktf would ask the registry for the checksums of the providers
+    CDKTF_SKIP_PROVIDER_LOCK: "true",
   };
 }
 

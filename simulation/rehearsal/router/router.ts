@@ -9,7 +9,7 @@ import { isLoggedIn, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
 import { findRoute, parseRoutes, type Route, targetsOf } from "./routes";
-import { NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
+import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
@@ -149,6 +149,7 @@ export class Router {
       this.checked = Date.now();
       return plain(response, 200, "healthy");
     }
+    response.setHeader(CONFIGURATION_HEADER, id);
     plain(response, 200, `router ${id} ${time} ${Math.floor((Date.now() - this.checked) / 1000)}`);
   }
 

@@ -36,6 +36,7 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
   const steps = {
     cluster,
     home: {},
+    others: [],
     signal: new AbortController().signal,
     state: () => [],
     clusterAfter: () => ({ volumes: [{ ...from, host: "new" }] }),

@@ -40,6 +40,17 @@ it("shows a replica once, with its newest definition, and that it has not been h
   ]);
 });
 
+it("names the services that were rolled back, once for each cause", () => {
+  const web = { ...replica(RUNNING), rolled_back: "db has failed" };
+  const others = [{ task: "web-2-20260101000000" }, { task: "db-1-20260101000000", service: "db" }];
+
+  const lines = statusLines(TERMINAL_WORDS, [web, ...others.map((one) => ({ ...web, ...one }))]);
+
+  expect(lines.filter((line) => line.includes("db has failed"))).toEqual([
+    expect.stringMatching(/^db, web: /),
+  ]);
+});
+
 it("shortens an image in its middle, to fit the terminal", () => {
   const long = { ...replica(RUNNING), image: "registry.example.com/a-very-long-name-of-an-image:1.2.3" };
   const [, row] = replicaTable(TERMINAL_WORDS, [long], 80);

@@ -4,7 +4,7 @@ import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { HostCluster } from "../../../../lib/mesos/cluster/hosts/host-cluster";
 import type { IMesosCluster } from "../../../../lib/mesos/workloads/i-mesos-cluster";
-import { Volume } from "../../../../lib/mesos/cluster/imported/imported-volume";
+import { Volume } from "../../../../lib/mesos/cluster/volume";
 import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
 import { MesosCluster } from "../../../../lib/mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";

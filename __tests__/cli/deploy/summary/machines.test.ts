@@ -1,3 +1,4 @@
+import { changesOf } from "../../../../cli/deploy/summary/changes";
 import { TerraformVariable } from "cdktf";
 
 import type { MesosClusterProps } from "../../../../lib/mesos/cluster/aws/cluster-props";
@@ -89,12 +90,14 @@ describe("on AWS", () => {
     ]);
   });
 
-  test("a destroy lists every resource, and does not warn of the masters", () => {
+  test("a destroy lists every resource but the guards, and does not warn of the masters", () => {
     const plan = planOf(VOLUMES, undefined);
     const { machines, services, data, others, warnings } = summaryOf(plan);
     const listed = [...machines, ...services, ...data].flatMap(({ addresses }) => addresses);
     expect([...listed, ...others.map(({ address }) => address)].sort()).toEqual(
-      plan.plan.resource_changes?.map(({ address }) => address).sort(),
+      changesOf(plan.plan, plan.template)
+        .flatMap(({ address, metadata }) => (metadata.isGuard ? [] : address))
+        .sort(),
     );
     for (const { type } of others) expect(textOf(plan)).toContain(`destroy  ${type} `);
     expect(warnings).toEqual([]);

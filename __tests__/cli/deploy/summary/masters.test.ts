@@ -4,7 +4,7 @@ import { Protection, ComposeApplication } from "../../../../lib";
 import { takeOver } from "../../../../machines/launcher/commands/owners";
 import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../../../../lib/mesos/workloads/jobs/mesos-job-props";
-import { Volume } from "../../../../lib/mesos/cluster/imported/imported-volume";
+import { Volume } from "../../../../lib/mesos/cluster/volume";
 import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
 import { HealthCheck } from "../../../../lib/mesos/workloads/task-properties/health-check";
 import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";

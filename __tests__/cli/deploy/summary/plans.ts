@@ -143,6 +143,8 @@ export function evaluated<T>(
   const variable = (name: string) => variables?.[name]?.[side];
   return map(value, (text) =>
     text
+      .replace('${""}', "")
+      .replace(/jsonencode\(tostring\(([\w.]+)\)\)/g, "jsonencode($1)")
       .replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/, "$${$1}")
       .replace(/\$\{var\.(\w+)\}/g, (all, name) => variable(name) ?? all)
       .replace(/\$\{jsonencode\(var\.(\w+)\)\}/g, (all, name) => JSON.stringify(variable(name)) ?? all)

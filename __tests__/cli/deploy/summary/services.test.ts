@@ -91,6 +91,15 @@ test("a new service names the folder that keeps its image's VOLUME", () => {
   ]);
 });
 
+test.each([
+  ["debug", []],
+  ["info", [expect.stringContaining("changes a variable")]],
+])("a rename reports a variable only if it changes too: %s", (LOG, changes) => {
+  const plan = planOf(web({ environment: { LOG: "debug" } }), web({ environment: { LOG }, taskName: "www" }));
+
+  expect(textOf(plan).match(/changes .*/g) ?? []).toEqual(changes);
+});
+
 test("a rename may be an outage, and a database without a volume loses its data", () => {
   const plan = planOf(web({ image: "redis:7" }), web({ image: "redis:7", taskName: "cache" }));
   expect(summaryOf(plan).services).toMatchObject([

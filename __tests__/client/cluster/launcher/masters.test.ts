@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { withoutLauncher } from "../../../../machines/launcher/system/control-socket";
 import { type ChannelListener, LauncherError } from "../../../../client/cluster/launcher/session";
 import { overSessions } from "../../../../client/cluster/launcher/sessions";
@@ -55,6 +56,90 @@ describe("sessions", () => {
     const ask = overSessions((_, to) => (channels.push(to), channelTo(host, withoutLauncher(host), to)));
     return { host, channels, ask };
   }
+
+  /** A master that answers only what the test tells it to. */
+  function byHand() {
+    const sent: string[] = [];
+    const channels: ChannelListener[] = [];
+    const write = (text: string): void => void (text.trim() && sent.push(JSON.parse(text).request));
+    const ask = overSessions((_, to) => (channels.push(to), { write, close: () => undefined }));
+    const say = (message: object): void => channels.at(-1)?.line(JSON.stringify(message));
+    return { sent, channels, ask, say };
+  }
+
+  it("spend no round trip before a question", async () => {
+    const { sent, ask, say } = byHand();
+    const first = ask("a", "is-leading", {});
+    await nextTurn();
+    expect(sent).toEqual(["is-leading"]);
+    say({ ready: {} });
+    say({ id: 1, result: true });
+    await first;
+    void ask("a", "status", {});
+    await nextTurn();
+
+    expect(sent.at(-1)).toBe("status");
+    expect(sent).not.toContain("ping");
+  });
+
+  it("send no change before the launcher is ready", async () => {
+    const { sent, channels, ask } = byHand();
+    const asked = ask("a", "pause", { name: "web" });
+    await nextTurn();
+    channels[0]?.ended("unreachable", "Connection refused");
+
+    await expect(asked).rejects.toMatchObject({ code: "unreachable" });
+    expect(sent).toEqual([]);
+  });
+
+  it("log in again for a question after a login has failed", async () => {
+    const { channels, ask, say } = byHand();
+    const first = ask("a", "is-leading", {});
+    await nextTurn();
+    channels[0]?.ended("unreachable", "Connection refused");
+    await expect(first).rejects.toMatchObject({ code: "unreachable" });
+    const second = ask("a", "is-leading", {});
+    await nextTurn();
+    say({ id: 1, result: true });
+
+    expect(await second).toBe(true);
+  });
+
+  it.each([
+    ["repeat a question on a connection that had ended unnoticed", false, 2],
+    ["do not repeat it after Ctrl-C", true, 1],
+  ])("%s", async (_, isInterrupted, logins) => {
+    const { channels, ask, say } = byHand();
+    const first = ask("a", "is-leading", {});
+    await nextTurn();
+    say({ ready: {} });
+    say({ id: 1, result: true });
+    await first;
+    const stop = new AbortController();
+    ask("a", "is-leading", {}, { signal: stop.signal }).catch(() => undefined);
+    await nextTurn();
+    if (isInterrupted) stop.abort();
+    channels[0]?.ended("unreachable", "Connection closed");
+    await nextTurn();
+
+    expect(channels).toHaveLength(logins);
+  });
+
+  it("do not repeat a question whose answer has begun", async () => {
+    const { channels, ask, say } = byHand();
+    const first = ask("a", "is-leading", {});
+    await nextTurn();
+    say({ ready: {} });
+    say({ id: 1, result: true });
+    await first;
+    const asked = ask("a", "status", {});
+    await nextTurn();
+    say({ id: 2, log: "a line" });
+    channels[0]?.ended("unreachable", "Connection closed");
+
+    await expect(asked).rejects.toMatchObject({ code: "lost" });
+    expect(channels).toHaveLength(1);
+  });
 
   it("are one for all requests to a master", async () => {
     const { channels, ask } = connected();

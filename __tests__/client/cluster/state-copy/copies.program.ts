@@ -473,6 +473,17 @@ describe("a plain apply", () => {
     expect(begin("a", 9)).toBe("");
   });
 
+  it("does not replace the copy by a state from which it has dropped the cluster", async () => {
+    await command("a");
+    const claim = environmentFor("claim-masters", { access, cluster: "home", isNew: true });
+    expect(begin("a", 1, claim)).toContain("is running already");
+    write("a/mesos.tfstate", JSON.stringify({ lineage: "l", serial: 40, resources: [] }));
+
+    await command("a");
+
+    expect(read("a/mesos.tfstate")).toBe(stateText(1));
+  });
+
   it("is not stopped by masters that have an earlier name of the cluster", () => {
     write(`${HOSTS[0]}/etc/cdktf-mesos/node.env`, 'CLUSTER_NAME="earlier"\n');
 

@@ -37,7 +37,7 @@ describeTerraform("a cluster with a secret of the user", () => {
     });
     for (const one of scope.node.findAll().filter((any) => any instanceof TerraformResource)) {
       one.provisioners = one.provisioners?.filter(
-        (step) => "command" in step && / (compare-passwords|keep-secret)$/.test(step.command),
+        (step) => "command" in step && /^(compare-passwords|keep-secret)$/.test(step.command),
       );
       if (one.provisioners?.length === 0) one.provisioners = undefined;
       if (one.node.path.endsWith("Routers/Master1")) router = `null_resource.${one.friendlyUniqueId}`;

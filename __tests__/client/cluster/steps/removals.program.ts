@@ -1,6 +1,7 @@
 /** The steps of a destroy on the masters. */
 import { createHash } from "node:crypto";
 import { readdirSync } from "node:fs";
+import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
 import type { StoredAccess } from "../../../../lib/contracts/step-access";
 import type { StepInputs } from "../../../../lib/contracts/step-inputs";
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
@@ -265,7 +266,7 @@ it("the release of a volume deletes only data that the program allows, and fails
       kept: [],
       ...more,
     });
-  sandbox.command("sudo", "[[ ${*: -1} != old ]] || echo taken");
+  sandbox.command("sudo", `[[ \${*: -1} != old ]] || exit ${EXIT_CODES.takenVolume}`);
   sandbox.command("ssh", "exit 255");
 
   expect((await release("delete", { access: masters("nas/nas", { gone: ["nas"] }).access })).code).toBe(0);
@@ -284,5 +285,35 @@ it("the release of a volume deletes only data that the program allows, and fails
     ["keep", "delete", "delete old"].map(
       (rest) => `/node/bin/volumes release volume-db@nas /volumes/db ${rest}`,
     ),
+  );
+});
+
+it("the release of a volume on AWS refuses a move to a stack that would not get its data", async () => {
+  const release = (fate: string, name: string, usesKeptData: boolean) =>
+    runStep(sandbox, "release-volume", {
+      ...masters("nas/nas"),
+      root: "/node",
+      resource: "volume-db@nas",
+      folder: "/volumes/db",
+      fate,
+      kept: [],
+      isOnAws: true,
+      successors: [{ name, stack: "shop", usesKeptData }],
+    });
+  sandbox.command("sudo", "");
+  reach();
+
+  for (const [fate, usesKeptData, fix] of [
+    ["keep", false, "Set 'useKeptData'"],
+    ["discard", true, "It has 'deleteOnRemoval'"],
+    ["delete", true, "It is a folder"],
+  ] as const)
+    expect(await release(fate, "db", usesKeptData)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(fix),
+    });
+  expect(sandbox.calls("sudo")).toEqual([]);
+  expect([(await release("keep", "db", true)).code, (await release("discard", "other", false)).code]).toEqual(
+    [0, 0],
   );
 });

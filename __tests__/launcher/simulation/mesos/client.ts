@@ -111,7 +111,7 @@ function imageHealth({ executors, completed }: Agent, path: string): string | un
   const { task } =
     [...executors.values(), ...completed].find((one) => path.includes(`/${one.task.framework}/`)) ?? {};
   if (!task?.hasBegun) return undefined;
-  const results: Record<string, string> = { plain: "none", sick: "failed\nhealth check: no database" };
+  const results: Record<string, string> = { plain: "none", sick: "failed\nno database" };
   return JSON.stringify({ data: `${results[task.version.split("-")[0] ?? ""] ?? "passed"}\n` });
 }
 

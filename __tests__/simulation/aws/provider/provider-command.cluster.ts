@@ -116,8 +116,7 @@ describe("cdktf-mesos-tools provider", () => {
   it("shows in its help how to plan our stack, which it refuses to deploy", async () => {
     const { output } = await provider("--help");
 
-    expect(output).toContain("cdktf needs --skip-provider-lock");
-    expect(output).toContain("npx cdktf-mesos-tools provider -- npx cdktf diff mesos --skip-provider-lock");
+    expect(output).toContain("npx cdktf-mesos-tools provider -- npx cdktf diff mesos");
     expect(output).not.toContain("cdktf deploy");
   });
 });

@@ -202,39 +202,11 @@ describe("TLS between the parts of Mesos", () => {
   });
   afterAll(() => lab.close());
 
-  it("lets a task run, gives it its name, and answers our scripts", async () => {
+  it("lets a task run, and answers our scripts", async () => {
     await startMaster();
     await startAgent();
     await registers();
     expect(await runTask()).toContain("TASK_FINISHED");
-
-    // Agents of earlier releases run Mesos-DNS. This master is in no ZooKeeper.
-    const [config, pem] = ["/etc/test/mesos-dns.json", `${SECRETS}/tls.pem`];
-    const settings = {
-      masters: [`${master.address}:5050`],
-      domain: "weave.local",
-      listener: agent.address,
-      refreshSeconds: 2,
-      resolvers: [master.address],
-      httpon: false,
-      mesosAuthentication: "basic",
-      mesosHTTPSOn: true,
-      caCertFile: pem,
-      certFile: pem,
-      keyFile: pem,
-      mesosCredentials: { principal: "mesos-dns", secret: "0".repeat(64) },
-    };
-    await agent.write(config, JSON.stringify(settings));
-    const dns = agent.start("mesos-dns", [`-config=${config}`]);
-    started.push(dns);
-    const lookUp = `
-      const resolver = new (require("dns").promises.Resolver)({ timeout: 1000, tries: 1 });
-      resolver.setServers(["${agent.address}"]);
-      resolver.resolve4("leader.weave.local").then((all) => console.log(all.join(" ")), () => undefined);`;
-    await comesTrue(
-      async () => (await agent.run("node", ["-e", lookUp])).output.trim() === master.address,
-      () => `the leader's name, got ${dns.output}`,
-    );
 
     const at = `${master.address}:5050`;
     const node = ["common/opt/cdktf-mesos/lib/node.sh", "common/opt/cdktf-mesos/lib/services.sh"];

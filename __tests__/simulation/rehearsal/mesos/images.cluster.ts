@@ -57,6 +57,8 @@ describe("the simulated images", () => {
       resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 0.1 } }],
       command,
     };
+    // On a cluster, the step of the volume creates it.
+    for (const { host_path } of definition.container.volumes ?? []) await test.bash(`mkdir -p ${host_path}`);
     await test.write(`/etc/mesos-task/${id}.json`, JSON.stringify(definition));
     const { stdout } = await test.bash(
       `mesos-execute --master=127.0.0.1:5050 --task=file:///etc/mesos-task/${id}.json --kill_after=${killAfter}`,

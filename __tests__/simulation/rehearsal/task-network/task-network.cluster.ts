@@ -1,3 +1,4 @@
+import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import type { TaskSpec } from "../../../../lib/contracts/task-spec";
 import { nodeArchive } from "../../../../lib/mesos/node/node-files";
 import { NODE_SECRETS } from "../../../../lib/mesos/node/node-secrets";
@@ -59,11 +60,13 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
     };
   }
 
-  /** The output of a command in the network of `web`. */
+  /** The output of a command in the network of `web`, with its name server. */
   async function asWeb(command: string): Promise<string> {
     const { agent, container } = replicaOf("web");
     const enter = `nsenter --net=/var/lib/mesos/agent/isolators/network/cni/${container}/ns`;
-    return (await nodes.bash(agent, `${enter} ${command}`)).stdout.trim();
+    nodes.write(agent, `${UPLOADS}/resolv.conf`, `nameserver ${APPLICATION_DNS}\n`);
+    const ownServer = `unshare --mount sh -c 'mount --bind ${UPLOADS}/resolv.conf /etc/resolv.conf && exec "$@"' -`;
+    return (await nodes.bash(agent, `${ownServer} ${enter} ${command}`)).stdout.trim();
   }
 
   const ask = (target: string) =>
@@ -71,7 +74,10 @@ function protectedServices(options: Partial<NodeClusterOptions>) {
   const untilDbAnswers = (target: string) =>
     within(60, "db", async () => expect(await ask(target)).toContain("This is the task db-1"));
 
-  async function resolve(name: string, server = "127.0.0.11"): Promise<{ address: string; ttl: number }[]> {
+  async function resolve(
+    name: string,
+    server = APPLICATION_DNS,
+  ): Promise<{ address: string; ttl: number }[]> {
     const script = `dns.setServers(["${server}"]); dns.resolve4("${name}", { ttl: true }, (_, all) => console.log(JSON.stringify(all ?? [])))`;
     return JSON.parse(await asWeb(`node -e '${script}'`));
   }

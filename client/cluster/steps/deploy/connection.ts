@@ -30,11 +30,12 @@ export async function withLaunchers(
   const runs: Promise<void>[] = [];
   const open: OpenChannel = (record, to) => {
     const machine = machines.find((one) => one.record === record) as Machine;
-    let stream: PassThrough | undefined;
-    const input = () => (stream = new PassThrough());
+    let [stream, tries] = [new PassThrough(), 0];
+    // The first try also gets the lines that were written before it began.
+    const input = () => (tries++ === 0 ? stream : (stream = new PassThrough()));
     // A deploy has pauses of its own.
     const options = { input, onLine: to.line, isQuiet: true, failsIfRefused: isDeploy, signal: end.signal };
-    end.signal.addEventListener("abort", () => stream?.end());
+    end.signal.addEventListener("abort", () => stream.end());
     const run = machine.run(apiCommand(shellWord(root), { isLight: true }), options).then(
       (outcome) => {
         outcomes.set(record, outcome);
@@ -47,7 +48,7 @@ export async function withLaunchers(
       (error: Error) => to.ended("failed", error.message),
     );
     runs.push(run);
-    return { write: (text) => void stream?.write(text), close: () => void stream?.end() };
+    return { write: (text) => void stream.write(text), close: () => void stream.end() };
   };
   const masters = new Masters(
     machines.map(({ record }) => record),
@@ -69,7 +70,7 @@ function repeatedOnce(open: OpenChannel): Ask {
   const sessions = new Map<string, Session>();
   const ask: Ask = async (host, ...call) => {
     const known = sessions.get(host);
-    const session = known ?? new Session(host, open);
+    const session = known ?? new Session(host, open, () => true);
     sessions.set(host, session);
     try {
       return await session.ask(...call);

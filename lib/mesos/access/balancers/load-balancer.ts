@@ -11,12 +11,13 @@ import { validateCidrs } from "../../../network/cidr-checks";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateKind } from "../../../private/property-kinds";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps } from "../../../private/checked-props";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
 import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
 import { shown, validateForm, validateIdentifier } from "../../../private/value-checks";
+import { keepPath } from "../../../private/rename-guard";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {
@@ -107,11 +108,12 @@ export class LoadBalancer extends Construct {
     private readonly props: LoadBalancerProps,
   ) {
     super(scope, id);
-    refuseUnknownProperties(this, "LoadBalancerProps", props);
+    this.props = props = checkedProps(this, "LoadBalancerProps", props);
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
     const { cluster, port, accessLogBucket, internetFacing = true } = props;
+    keepPath(this, [`balancer ${cluster.clusterName} ${port}`]);
     cluster._launcher.servedPorts.add(port);
     if (leadsToRouters(props)) {
       const { vpcCidr, secondaryCidrs = [] } = cluster.network;
@@ -139,6 +141,7 @@ export class LoadBalancer extends Construct {
     this.dnsName = balancer.dnsName;
     this.url = `${tls ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
     cluster._launcher.output.addUrl(this, this.url, !internetFacing);
+    if (leadsToRouters(props)) cluster._routers.addUrl(this, this.url);
   }
 
   private createTargets(): string {

@@ -10,13 +10,14 @@ import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateKinds } from "../../../private/property-kinds";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps } from "../../../private/checked-props";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
 import type { ClusterPort } from "../routes/published-ports";
 import { shown, validateForm, validateIdentifier } from "../../../private/value-checks";
 import { withMetadata } from "../../../private/with-metadata";
+import { keepPath } from "../../../private/rename-guard";
 
 /** Properties for `NetworkLoadBalancer`. */
 export interface NetworkLoadBalancerProps {
@@ -86,7 +87,7 @@ export class NetworkLoadBalancer extends Construct {
 
   constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "NetworkLoadBalancerProps", props);
+    props = checkedProps(this, "NetworkLoadBalancerProps", props);
     this.#props = props;
     validateKinds(this, props, {
       required: { cluster: "object" },
@@ -97,6 +98,7 @@ export class NetworkLoadBalancer extends Construct {
     validateNames(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
+    keepPath(this, [`network-balancer ${cluster.clusterName}`]);
     cluster._routers.putBehind(this, {});
     this.#parts = new BalancerParts(this, cluster, {
       name: "network-balancer",
@@ -112,6 +114,7 @@ export class NetworkLoadBalancer extends Construct {
     this.node.addValidation({ validate: () => this.#problems() });
     this.#nameIt(this.#balancer);
     this.dnsName = this.#balancer.dnsName;
+    cluster._routers.addUrl(this, `http://${this.dnsName}`);
     if (cidrs.length > 0) cluster._launcher.output.addUrl(this, `http://${this.dnsName}`);
   }
 

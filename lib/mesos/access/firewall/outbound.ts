@@ -3,14 +3,18 @@ import { VpcSecurityGroupIngressRule as AwsIngressRule } from "@cdktf/provider-a
 import {
   DefaultTokenResolver,
   type ITerraformDependable,
+  Lazy,
   StringConcat,
   TerraformIterator,
+  type TerraformResource,
+  TerraformStack,
   Token,
   Tokenization,
 } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { sha256 } from "../../../contracts/hash";
+import { referencesIn } from "../../../private/references";
 import { tags } from "../../../private/tags";
 import { INTERNET_PORTS } from "./firewall";
 import { warnOfQuota } from "./outbound-checks";
@@ -24,8 +28,15 @@ export interface OutboundProps {
   readonly rules: readonly OutboundRule[];
 }
 
+/** The two rules for a port of a security group. */
+interface Connection {
+  readonly rules: readonly TerraformResource[];
+  /** The entry or the task that has asked for them first. */
+  readonly name: string;
+}
+
 /**
- * Security group rules for the property `outbound` of a cluster.
+ * Security group rules for the property `outbound` of a cluster, and for `allowTo` of the tasks in one stack.
  *
  * The id of a rule depends only on its protocol, ports and destination. If it depended on the position in the list, Terraform would turn
  * one rule into a copy of another while it reorders them, and AWS refuses duplicates.
@@ -35,6 +46,8 @@ export class Outbound extends Construct {
   public readonly rules: ITerraformDependable[] = [];
   /** Name of the entry that each id comes from. */
   private readonly entries = new Map<string, string>();
+  /** By their `keyOf`. */
+  private readonly connections = new Map<string, Connection>();
 
   constructor(
     private readonly cluster: Construct,
@@ -54,6 +67,52 @@ export class Outbound extends Construct {
     this.allow(description, { port, cidrs: ["0.0.0.0/0"], description });
   }
 
+  /**
+   * Opens a TCP port of a security group, unless that has happened already, and returns the two rules. AWS refuses duplicates, so the rules
+   * of another stack give way to those of the cluster's own.
+   */
+  public allowGroup(task: Construct, port: number, securityGroupId: string): readonly TerraformResource[] {
+    const key = this.keyOf({ port, securityGroupId });
+    const known = this.connections.get(key);
+    if (known !== undefined) return known.rules;
+    this.allow(task.node.path, { port, securityGroupId });
+    const { rules } = this.connections.get(key) as Connection;
+    if (this.isOfCluster) return rules;
+    const others = () => this.inOtherStacks.filter(({ connections }) => connections.has(key));
+    const isCovered = () => others().some(({ isOfCluster }) => isOfCluster);
+    for (const rule of rules)
+      rule.addOverride("count", Lazy.anyValue({ produce: () => (isCovered() ? 0 : undefined) }));
+    const refusal = ({ connections }: Outbound) =>
+      `'target' of allowTo must not repeat a rule of another stack, got that of ${connections.get(key)?.name}, and AWS refuses duplicates; ` +
+      "the rule serves all tasks, so remove the newer call, or put the rule into 'outbound' of the cluster";
+    task.node.addValidation({ validate: () => (isCovered() ? [] : others().map(refusal)) });
+    return rules;
+  }
+
+  /** Whether its stack has the agents' group. */
+  private get isOfCluster(): boolean {
+    return "agentSecurityGroupId" in this.cluster;
+  }
+
+  private get inOtherStacks(): Outbound[] {
+    const all = this.node.root.node.findAll().filter((one) => one instanceof Outbound);
+    return all.filter((one) => one !== this && one.props.agentGroupId === this.props.agentGroupId);
+  }
+
+  /** The same text for the same traffic in all stacks. */
+  private keyOf({
+    port,
+    lastPort = port,
+    protocol = OutboundProtocol.TCP,
+    securityGroupId = "",
+  }: OutboundRule): string {
+    const stacksOf = (value: unknown) => referencesIn(value).map(({ originStack }) => originStack.node.path);
+    return JSON.stringify([
+      protocol,
+      ...[port, lastPort, securityGroupId].map((one) => [this.textOf(one, `${one}`), stacksOf(one)]),
+    ]);
+  }
+
   private allow(name: string, rule: OutboundRule): void {
     const { port, lastPort = port, protocol = OutboundProtocol.TCP, cidrs = [], securityGroupId } = rule;
     const { owner, agentGroupId } = this.props;
@@ -66,11 +125,13 @@ export class Outbound extends Construct {
       tags: tags(owner, "agents-outbound"),
     };
     const ports = new Set([port, lastPort].map((one) => this.textOf(one, name)));
-    const idFor = (destination: string | string[], place: string): string =>
-      this.claim(
-        name,
-        `${protocol} ${[...ports].join("-")} to ${this.textOf(destination, `${name}.${place}`)}`,
-      );
+    const idFor = (destination: string | string[], place: string): string => {
+      const traffic = `${protocol} ${[...ports].join("-")} to ${this.textOf(destination, `${name}.${place}`)}`;
+      // The groups of two stacks may have the same address.
+      const stack = referencesIn(destination)[0]?.originStack ?? TerraformStack.of(this);
+      const isOfOther = !this.isOfCluster && stack !== TerraformStack.of(this);
+      return this.claim(name, isOfOther ? `${traffic} of ${stack.node.id}` : traffic);
+    };
 
     if (Token.isUnresolved(cidrs)) {
       const forEach = TerraformIterator.fromList(cidrs);
@@ -84,14 +145,16 @@ export class Outbound extends Construct {
     }
     if (securityGroupId === undefined) return;
     const id = idFor(securityGroupId, "securityGroupId");
-    this.rules.push(
+    const rules = [
       new AwsEgressRule(this, id, { ...common, referencedSecurityGroupId: securityGroupId }),
       new AwsIngressRule(this, `${id}In`, {
         ...common,
         securityGroupId,
         referencedSecurityGroupId: agentGroupId,
       }),
-    );
+    ];
+    this.rules.push(...rules);
+    this.connections.set(this.keyOf(rule), { rules, name });
   }
 
   /** Returns the construct id for some traffic, like `tcp 587 to 0.0.0.0/0`, and refuses it the second time. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { Fn, type ITerraformDependable, Lazy, type TerraformAsset, Token } from "cdktf";
+import { Fn, type ITerraformDependable, Lazy, type TerraformAsset, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
@@ -56,6 +56,16 @@ export interface RouterBalancer {
   readonly isPlain?: boolean;
 }
 
+/** The address and scheme at which visitors reach a cluster's routes. */
+export interface Entrance {
+  /** URL of the routes without a host name. */
+  readonly url?: string;
+  /** `http` or `https`, if a load balancer decides that for all routes. */
+  readonly scheme?: string;
+  /** Whether private names get certificates too. */
+  readonly hasOwnAuthority?: boolean;
+}
+
 const SCRIPTS = join(__dirname, "node");
 
 const ROOT = "/opt/cdktf-mesos/router";
@@ -81,6 +91,7 @@ export class Routers extends Construct {
     () => this.isOnMasters,
   );
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
+  private readonly balancerUrls = new Map<TerraformStack, string>();
   private readonly machines = new Map<string, MesosHost>();
   private readonly agents = new Set<MesosHost>();
 
@@ -148,6 +159,37 @@ export class Routers extends Construct {
       );
     }
     this.front ??= { path: scope.node.path, balancer };
+  }
+
+  /** Registers the URL of such a load balancer. The first one of each stack counts. */
+  public addUrl(balancer: Construct, url: string): void {
+    const stack = TerraformStack.of(balancer);
+    if (!this.balancerUrls.has(stack)) this.balancerUrls.set(stack, url);
+  }
+
+  /**
+   * The way to the routes. A load balancer in a third stack gives no URL, because that stack may depend on this one.
+   *
+   * @param deployed gives the URL that the cluster's own stack has in its state
+   */
+  public entranceFrom(stack: TerraformStack, deployed: () => string): Entrance {
+    const { balancer, options } = this;
+    if (options === undefined) return {};
+    const home = TerraformStack.of(this);
+    const ofHome = balancer === undefined ? this.directUrl() : this.balancerUrls.get(home);
+    return {
+      url:
+        this.balancerUrls.get(stack) ?? (stack !== home && Token.isUnresolved(ofHome) ? deployed() : ofHome),
+      scheme: balancer?.proxies && (balancer.isPlain ? "http" : "https"),
+      hasOwnAuthority: options.acmeServer === undefined ? undefined : true,
+    };
+  }
+
+  /** Each agent serves all routes. On AWS only masters keep their addresses, so one that is an agent too comes first. */
+  private directUrl(): string | undefined {
+    const [agent] = [...this.props.masters.filter((master) => this.agents.has(master)), ...this.agents];
+    const host = this.options?.sharedAddress ?? agent?.host;
+    return host && `http://${host.includes(":") ? `[${host}]` : host}`;
   }
 
   /**

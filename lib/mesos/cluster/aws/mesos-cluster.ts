@@ -9,7 +9,7 @@ import { refuseErroredState } from "../../../private/errored-state";
 import { hideFromGit } from "../../../private/hide-from-git";
 import { givenDependencies, ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps, checkedTexts } from "../../../private/checked-props";
 import { keepClusterAccount } from "../live-cluster-rules/kept-account";
 import {
   type AgentGroup,
@@ -60,6 +60,7 @@ import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { validateIdentifier } from "../../../private/value-checks";
 import { type OutboundRule } from "../../access/firewall/outbound-rule";
 import { childOf } from "../../../private/shared-children";
+import { keepPathOfNamed } from "../../../private/rename-guard";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
 export class MesosCluster extends Construct implements IMesosCluster {
@@ -163,7 +164,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, props: MesosClusterOptions) {
     super(scope, id);
-    refuseUnknownProperties(this, "MesosClusterProps", props);
+    props = checkedProps(this, "MesosClusterProps", props);
     refuseErroredState(this);
     hideFromGit(this);
     followProvider(this, props?.network, props?.provider);
@@ -175,6 +176,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const place = { owner: plan.clusterName, vpcId: options.network.vpcId, sshPort: ssh.port };
     this.#firewall = new Firewall(this, "Firewall", { ...options, ...place });
     const { groupIds } = this.#firewall;
+    keepPathOfNamed(this, "cluster", props.clusterName);
     keepNameAndRange(this, props.clusterName, plan.weave.ipRange);
     const checks = createChecks(this, options, plan, this.#firewall);
     const [reachable, record] = checks;
@@ -198,8 +200,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
     this.#join = this.#createJoin(options, plan, privateKey, checks);
     this.ready = [this.#join.ready];
-    const volumes = { ...plan, first: privateKey, ready: this.ready, agents: this._nodes.cloudAgents };
-    this.#volumes = new CloudVolumes(this, "Volumes", volumes);
+    const volumes = { ...plan, first: privateKey, ready: this.ready };
+    this.#volumes = new CloudVolumes(this, "Volumes", volumes, this._nodes.cloudAgents);
     this._routers = this.#createRouters(options, plan);
     this._launcher = this.#createLauncher(options, plan, reachable);
     keepDefaultNetwork(this, record, props.network);
@@ -239,7 +241,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addAgentGroup(groupName: string, props: AgentGroupProps): AgentGroup {
-    refuseUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
+    props = checkedProps(this, "AgentGroupProps", props, `${groupName}.`);
     const kind = planAgentGroup(this, groupName, props);
     const { count, resources } = kind;
     refuseLateGroup(this, groupName, this._launcher.teardown.names);
@@ -270,7 +272,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
-    refuseUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
+    props = checkedProps(this, "ScalingGroupProps", props, `${groupName}.`);
     const { resources, ...kind } = planScalingGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.teardown.names);
     const name = this._nodes.addScalingGroup(groupName, {
@@ -294,7 +296,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when the name is not valid or is taken, or a property is not valid
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
-    refuseUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
+    props = checkedProps(this, "VolumeProps", props, `${volumeName}.`);
     this._launcher.files.requireGate();
     return this.#volumes.add(volumeName, props);
   }
@@ -324,6 +326,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, id);
     validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
+    cidrs = checkedTexts(this, "cidrs", cidrs);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#firewall.allowFromCidrs("agents", id, port, cidrs, why);
@@ -424,6 +427,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.#volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
+      volumeAgents: this.#volumes.agents,
       machines: {
         agents: this.agents,
         addresses: () => [...this.masterAddresses, ...this.agentAddresses],
@@ -440,6 +444,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
       },
       masterType,
       masterRoleArn: this.masterRoleArn,
+      agentGroupId: this.agentSecurityGroupId,
+      outbound: () => this.#outbound([]),
       agentRoleArns: (group) => this._nodes.rolesOf(group),
     });
   }

@@ -11,7 +11,7 @@ import { nodeUserData, type NodeSettings } from "../../node/node-user-data";
 import type { NodeRoles } from "../../node/node-roles";
 import type { Role } from "../../../contracts/ports";
 import type { MesosHost } from "../../ssh/mesos-host";
-import type { CloudAgent } from "../../workloads/volumes/cloud-volume-plan";
+import type { CloudAgent } from "../../workloads/volumes/volume-agent";
 import { Agents, type AgentsProps } from "./agents";
 import { agentSubnets, groupScope } from "./node-group";
 import type { ClusterPlan } from "./cluster-plan";
@@ -119,7 +119,7 @@ export class Nodes {
     this.agents.push(...hosts);
     this.members.push(...members);
     this.cloudAgents.push(
-      ...machines.map((machine, index) => ({ group, machine, host: hosts[index] as MesosHost })),
+      ...machines.map((machine, index) => ({ ...cloudAgent(machine, hosts[index] as MesosHost), group })),
     );
     this.agentAddresses.push(...members.map(({ address }) => address));
     this.machines.push(...machines);
@@ -218,7 +218,7 @@ export class Nodes {
       const [host, machine] = [hosts[index] as MesosHost, machines[index] as Machine];
       this.agents.push(host);
       this.members.push({ key: `Master${index + 1}`, instanceId: machine.instance.id, address });
-      this.cloudAgents.push({ machine, host, isMaster: true });
+      this.cloudAgents.push({ ...cloudAgent(machine, host), master: index + 1 });
       this.agentAddresses.push(address);
     }
     this.agentRoleArns.push(roleArn);
@@ -247,6 +247,12 @@ export class Nodes {
       MESOS_RESOURCES: offer,
     };
   }
+}
+
+function cloudAgent({ name: machine, instance, declared }: Machine, host: MesosHost): CloudAgent {
+  const { part: name, attachment, volumeKeyArn: keyArn, spot: isSpot } = declared;
+  const subnetId = attachment.subnetId ?? attachment.interfaceSubnetId;
+  return { name, host, machine, zone: instance.availabilityZone, subnetId, keyArn, isSpot };
 }
 
 function nodeSettings(clusterName: string, { places, weave }: ClusterPlan): NodeSettings {

@@ -1,6 +1,6 @@
 /** Uploads `artifactFolder` to new machines. Terraform does not compare provisioners, so live machines do not notice the folder. */
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { isAbsolute } from "node:path";
 import { Annotations, type FileProvisioner, type RemoteExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import {
@@ -12,6 +12,7 @@ import {
   verifiedFiles,
 } from "../../../contracts/artifact-folder";
 import { shellWord } from "../../../contracts/shell-word";
+import { fromStackFolder, realPath } from "../../../private/stack-paths";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { remote, UPLOADS } from "../../ssh/connection";
@@ -21,8 +22,9 @@ import { withMetadata } from "../../../private/with-metadata";
 
 type Provisioner = FileProvisioner | RemoteExecProvisioner;
 
-/** A file of the folder, with its absolute path. It is too large to be copied into the stack at each synth. */
+/** A file of the folder. It is too large to be copied into the stack at each synth. */
 export interface SavedArtifact extends SavedFile {
+  /** From the stack's folder, unless it begins with `~` or `/`. */
   readonly path: string;
 }
 
@@ -44,7 +46,10 @@ export function savedArtifacts(
   validateKnown(scope, "artifactFolder", folder);
   const path = folderPath(folder);
   try {
-    return verifiedFiles(path).map((file) => ({ ...file, path: resolve(path, storedName(file)) }));
+    return verifiedFiles(path).map((file) => ({
+      ...file,
+      path: `${forTerraform(scope, folder)}/${storedName(file)}`,
+    }));
   } catch (error) {
     const problem = existsSync(path) ? `in which ${(error as Error).message}` : "which does not exist";
     Annotations.of(scope).addWarning(
@@ -58,6 +63,14 @@ export function savedArtifacts(
     withMetadata(check, () => ({ lacksArtifacts: true }));
     return [];
   }
+}
+
+/** A folder that is in the project, or is named by a relative path, moves with the project. Terraform expands `~` itself. */
+function forTerraform(scope: Construct, folder: string): string {
+  const isFixed = isAbsolute(folder)
+    ? !realPath(folder).startsWith(`${process.cwd()}/`)
+    : folderPath(folder) !== folder;
+  return isFixed ? folder : fromStackFolder(scope, folder);
 }
 
 /**

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import { refuseErroredState } from "../../../private/errored-state";
 import { hideFromGit } from "../../../private/hide-from-git";
 import { TerraformData } from "../../../private/terraform-data";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps, checkedTexts } from "../../../private/checked-props";
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../../access/firewall/firewall";
@@ -21,7 +21,7 @@ import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../../contracts/
 import { usableRegistryAuth } from "../common/registry-auth";
 import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
-import type { MesosHost } from "../../ssh/mesos-host";
+import { type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
 import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
 import { HostVolumes } from "../../workloads/volumes/host-volumes";
@@ -38,6 +38,7 @@ import { MasterGuard } from "./master-guard";
 import { SharedHostFiles } from "./shared-host-files";
 import { StateCopy } from "./state-copy";
 import type { HostClusterProps } from "./host-cluster-props";
+import { keepPathOfNamed } from "../../../private/rename-guard";
 
 /**
  * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian or Ubuntu, and SSH.
@@ -66,10 +67,11 @@ export class HostCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, props: HostClusterProps) {
     super(scope, id);
-    refuseUnknownProperties(this, "HostClusterProps", props);
+    props = checkedProps(this, "HostClusterProps", props);
     refuseErroredState(this);
     hideFromGit(this);
     const plan = planHosts(this, props);
+    keepPathOfNamed(this, "hosts", props.clusterName);
     this.#plan = plan;
     this.#isAlone = nodesOf(plan).length === 1;
     this.clusterName = props.clusterName;
@@ -101,8 +103,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     this.#keepJoined(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
-    const volumes = { ...plan, agents: this.agents, ready: this.ready, first: privateKey };
-    this.#volumes = new HostVolumes(this, "Volumes", volumes);
+    this.#volumes = this.#createVolumes(privateKey);
     this.#routers = this.#createRouters(props, join);
     this._launcher = this.#createLauncher(props, guard);
     this.#protect(props, guard, join);
@@ -134,6 +135,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     validateRuleId(this, id);
     for (const { port: sshPort = this.#plan.ssh.port } of this.agents)
       validateOpenPort(this, port, sshPort, this._launcher.mastersRunTasks);
+    cidrs = checkedTexts(this, "cidrs", cidrs);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#open.push({ id, port, cidrs, why });
@@ -146,7 +148,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when the name is not valid or is taken, or the host is no agent
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
-    refuseUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
+    props = checkedProps(this, "HostVolumeProps", props, `${volumeName}.`);
     this._launcher.files.requireGate();
     return this.#volumes.add(volumeName, props);
   }
@@ -165,6 +167,15 @@ export class HostCluster extends Construct implements IMesosCluster {
         ],
       };
     }
+  }
+
+  #createVolumes(first: TerraformData): HostVolumes {
+    const holders = this.agents.map((host) => ({
+      name: nameOf(host),
+      host,
+      master: this.masters.indexOf(host) + 1 || undefined,
+    }));
+    return new HostVolumes(this, "Volumes", { ...this.#plan, ready: this.ready, first }, holders);
   }
 
   #createRouters({ router, artifactMirror }: HostClusterProps, join: Join): Routers {
@@ -209,6 +220,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       // services stop before their volumes are released and their routers close
       reach: [...this.ready, this.#volumes.removal, this.#routers.removal],
       routers: this.#routers,
+      volumeAgents: this.#volumes.agents,
       machines: {
         agents: this.agents,
         addresses: () => [...this.#plan.masters, ...this.#plan.agents].map(({ nodeAddress }) => nodeAddress),

@@ -1,5 +1,4 @@
-import { resolve } from "node:path";
-import { App, Aspects, TerraformElement, TerraformStack, Token } from "cdktf";
+import { Aspects, TerraformElement, TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { localBackendOf, WORKSPACES } from "../../../private/local-state";
 import { machineList } from "../../ssh/host-keys";
@@ -42,15 +41,14 @@ export class StateCopy extends TerraformElement {
   }
 
   private writeFile(stack: TerraformStack): void {
-    const folder = resolve(App.of(this).outdir, "stacks", stack.node.id);
     const [backend, launchers] = [localBackendOf(stack), launchersIn(stack)];
     const masters = machineList(this.masters);
     if (backend === undefined || masters === "") return;
     const isKnown = launchers.every((one) => one === this.launcher) && !Token.isUnresolved(masters);
     const settings = {
       stack: stack.node.id,
-      stateFile: resolve(folder, backend.path ?? "terraform.tfstate"),
-      workspaces: resolve(folder, backend.workspace_dir ?? WORKSPACES),
+      stateFile: backend.path ?? "terraform.tfstate",
+      workspaces: backend.workspace_dir ?? WORKSPACES,
       clusters: launchers.map(({ clusterName }) => clusterName),
       masters: isKnown ? this.masters.map(machineAccess) : undefined,
     };

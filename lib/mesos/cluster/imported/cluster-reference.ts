@@ -1,7 +1,7 @@
 import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { ownProps, refuseUnknownProperties } from "../../../private/unknown-properties";
+import { ownProps, checkedProps } from "../../../private/checked-props";
 import { Launcher } from "../../workloads/deployment/launcher";
 import type { SharedCluster } from "../../workloads/deployment/shared-cluster";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
@@ -19,7 +19,7 @@ export function referToCluster(
   cluster: IMesosCluster,
   options: ClusterReferenceOptions,
 ): ClusterReference {
-  refuseUnknownProperties(scope, "ClusterReferenceOptions", options);
+  options = checkedProps(scope, "ClusterReferenceOptions", options);
   if ((cluster as Partial<IMesosCluster> | undefined)?._launcher === undefined) {
     throw new ValidationError(
       scope,
@@ -54,7 +54,14 @@ export function referenceTo(shared: SharedCluster, options: ClusterReferenceOpti
       ssh: { ...shared.ssh, ...given(options.ssh ?? {}) },
     }),
     // only the cluster's own stack drains its machines
-    launcher: { agents: { ...agents, members: undefined }, agentRoleArns, mirror },
+    launcher: {
+      agents: { ...agents, members: undefined },
+      agentRoleArns,
+      mirror,
+      volumeAgents: shared.volumeAgents,
+      entrance: shared.entrance,
+      agentGroupId: shared.agentGroupId,
+    },
   };
 }
 

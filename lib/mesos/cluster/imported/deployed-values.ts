@@ -1,8 +1,10 @@
-import { ref, TerraformStack, Token } from "cdktf";
+import { Op, ref, TerraformStack, Token } from "cdktf";
 import { terraformLiteral } from "../../../private/terraform-literal";
+import type { Role } from "../../../contracts/ports";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { SshAccess } from "../../ssh/ssh-access";
 import { ALL_AGENTS, type SharedCluster } from "../../workloads/deployment/shared-cluster";
+import type { VolumeAgent, VolumeAgents } from "../../workloads/volumes/volume-agent";
 import type { ProjectState } from "./project-state";
 import type { Block, DeclaredOutput } from "./synthesized-project";
 
@@ -13,9 +15,11 @@ type Path = readonly (string | number)[];
  * Each of these has a fallback, so that you can destroy a stack whose cluster is gone.
  */
 export class DeployedValues {
+  /** @param title names the cluster and its project in messages */
   constructor(
     private readonly declared: DeclaredOutput,
     private readonly state: ProjectState,
+    private readonly title: string,
   ) {}
 
   /** The cluster. */
@@ -27,17 +31,21 @@ export class DeployedValues {
         arns.map((_, index) => this.text("shared", "agent_roles", group, index) as string),
       ]),
     );
+    const entrance = { ...shared.entrance, url: this.text("shared", "entrance", "url") };
     return {
       clusterName: name,
-      hosts: masters.map((_, index) => this.master(index)),
+      hosts: masters.map((_, index) => this.machine("masters", index)),
       ssh: this.ssh(),
       masterUrl: this.text("shared", "master_url") as string,
       options: shared.options,
       agents: shared.agents,
+      volumeAgents: this.volumeAgents(),
       mirror: shared.mirror,
       masterType: shared.master_type,
       masterRoleArn: this.text("shared", "master_role"),
+      agentGroupId: this.text("shared", "agent_group"),
       agentRoleArns: (group = ALL_AGENTS) => roles.get(group) ?? [],
+      entrance: () => entrance,
     };
   }
 
@@ -50,7 +58,7 @@ export class DeployedValues {
       `try(length(${this.at(path)}), 0) == ${(this.declaredAt(path) as unknown[]).length}`;
     const named = masters.flatMap((_, index) => [
       same("masters", index, "name"),
-      ...(this.namedHost(index) === undefined ? [] : [same("masters", index, "host")]),
+      ...(this.namedHost("masters", index) === undefined ? [] : [same("masters", index, "host")]),
     ]);
     const hasBastion = this.declaredAt(["bastion"]) !== undefined;
     return [
@@ -69,11 +77,40 @@ export class DeployedValues {
     return this.token(`try(${this.at([name])}, [])`);
   }
 
-  private master(index: number): MesosHost {
-    const id = this.at(["masters", index, "instance_id"]);
-    const at = (key: string) => ["masters", index, key];
+  private volumeAgents(): VolumeAgents | undefined {
+    const { volume_agents: agents } = this.declared.shared;
+    if (agents === undefined) return undefined;
+    const text = (index: number, key: string) => this.text("shared", "volume_agents", index, key);
+    const all = agents.map(({ name, master }, index): VolumeAgent => {
+      const deployed = text(index, "name") as string;
+      const host = this.machine("agents", index);
+      if (name.includes("${")) return { name: deployed, host, master };
+      // Only the agents that hold this stack's volumes must be deployed.
+      const errorMessage = `${this.title} is deployed with other agents than that project's last synth has, so ${name} is not found. Deploy that project.`;
+      return {
+        name,
+        host,
+        master,
+        check: { condition: Token.asString(Op.eq(deployed, name)), errorMessage },
+      };
+    });
+    const identity = this.title;
+    if (agents[0]?.zone === undefined) return { identity, isOnAws: false, all };
+    const onAws = agents.map(({ group, machine = "" }, index) => ({
+      ...(all[index] as VolumeAgent),
+      group,
+      machine,
+      zone: text(index, "zone") as string,
+      keyArn: text(index, "keyArn"),
+    }));
+    return { identity, isOnAws: true, all: onAws };
+  }
+
+  private machine(role: Role, index: number): MesosHost {
+    const id = this.at([role, index, "instance_id"]);
+    const at = (key: string) => [role, index, key];
     return {
-      host: this.namedHost(index) ?? (this.text(...at("host")) as string),
+      host: this.namedHost(role, index) ?? (this.text(...at("host")) as string),
       name: this.literal(...at("name")),
       // as in the name of the record of its host keys
       instanceId: Token.asString(this.token(`try(replace(${id}, "/", "_"), "")`)),
@@ -84,8 +121,8 @@ export class DeployedValues {
   }
 
   /** A host with a name may move, and a destroy can use only literal values to find it. */
-  private namedHost(index: number): string | undefined {
-    return this.declared.masters[index]?.name && this.literal("masters", index, "host");
+  private namedHost(role: Role, index: number): string | undefined {
+    return this.declared[role][index]?.name && this.literal(role, index, "host");
   }
 
   private ssh(): SshAccess {

@@ -1,4 +1,4 @@
-import { Token, type TerraformProvider } from "cdktf";
+import { Lazy, Token, type TerraformProvider } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { followProvider } from "../../../private/aws-provider";
@@ -8,13 +8,19 @@ import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
 import type { TerraformData } from "../../../private/terraform-data";
 import type { MachineSize } from "../../../machine/instance-type";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps } from "../../../private/checked-props";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { Launcher } from "../../workloads/deployment/launcher";
 import { type LauncherOptions, type LauncherProps } from "../../workloads/deployment/launcher-props";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import { childOf } from "../../../private/shared-children";
+import { Outbound } from "../../access/firewall/outbound";
+import { CloudVolumes } from "../../workloads/volumes/cloud-volumes";
+import { HostVolumes } from "../../workloads/volumes/host-volumes";
+import type { VolumeAgents } from "../../workloads/volumes/volume-agent";
+import type { Volumes, VolumesProps } from "../../workloads/volumes/volumes";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
-import { type MesosHost, nameOf } from "../../ssh/mesos-host";
+import { machineOutput, type MesosHost, nameOf } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
 import { Protection } from "../../workloads/task-properties/protection-options";
 import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
@@ -25,6 +31,7 @@ import {
   validateIdentifier,
   validateWholeNumber,
 } from "../../../private/value-checks";
+import { keepPathOfNamed } from "../../../private/rename-guard";
 
 /** Attributes of an existing Mesos cluster, for `MesosCluster.fromAttributes`. */
 export interface MesosClusterAttributes extends LauncherOptions {
@@ -102,7 +109,10 @@ export interface MesosClusterAttributes extends LauncherOptions {
 export interface ClusterReference {
   readonly attributes: MesosClusterAttributes;
   /** Details that attributes cannot express, such as groups of agents. */
-  readonly launcher?: Pick<LauncherProps, "agents" | "agentRoleArns" | "mirror" | "borrowed">;
+  readonly launcher?: Pick<
+    LauncherProps,
+    "agents" | "volumeAgents" | "agentGroupId" | "agentRoleArns" | "mirror" | "entrance" | "borrowed"
+  >;
   /** A check for which all resources wait. */
   readonly check?: TerraformData;
   /** The cluster itself, if it is in this program. */
@@ -124,20 +134,23 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     source: MesosClusterAttributes | ((cluster: Construct) => ClusterReference),
   ) {
     super(scope, id);
-    const { attributes, launcher, check, original }: ClusterReference =
-      typeof source === "function" ? source(this) : { attributes: source };
-    refuseUnknownProperties(this, "MesosClusterAttributes", attributes);
+    const reference: ClusterReference = typeof source === "function" ? source(this) : { attributes: source };
+    const { launcher, check, original } = reference;
+    const attributes = checkedProps(this, "MesosClusterAttributes", reference.attributes);
     refuseErroredState(this);
     hideFromGit(this);
     followProvider(this, original, attributes.provider);
     validateAttributes(this, attributes);
     const { agentCount, agentResources, masterType, masterRoleArn, agentRoleArns = [] } = attributes;
     this.clusterName = attributes.clusterName;
+    keepPathOfNamed(this, "imported", this.clusterName);
     this.masterUrl = attributes.masterUrl;
     this.masters = attributes.masters;
     const hosts = withOwnIds(attributes.masters);
     const ssh = { ...resolveSshAccess(this, attributes.ssh, "ubuntu"), hosts };
     validateLogins(this, { masters: hosts }, ssh);
+    const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn);
+    const volumes = createVolumes(this, { ...attributes, ssh }, privateKey, launcher?.volumeAgents);
     this._launcher = new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
       hosts,
@@ -145,20 +158,19 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       masterUrl: attributes.masterUrl,
       options: attributes,
       isPlainMesos: isPlainMesos(attributes),
-      reach: [],
+      // services stop before their volumes are released
+      reach: volumes ? [volumes.removal] : [],
       agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
       masterType,
       masterRoleArn,
       agentRoleArns: () => agentRoleArns,
       ...launcher,
+      outbound: outboundOf(this, launcher?.agentGroupId),
+      borrowed: launcher?.borrowed ?? (volumes && { agents: agentsOutput(volumes) }),
     });
     this.agentCount = this._launcher.agentCount;
     this._launcher.files.upload();
-    waitFor(
-      checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn),
-      [this],
-      check,
-    );
+    waitFor(privateKey, [this], check, volumes?.report);
     if (check !== undefined) waitFor(check, [this]);
   }
 
@@ -170,10 +182,36 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   public addVolume(volumeName: string): never {
     throw new ValidationError(
       this,
-      `an imported cluster holds no volumes of its own, got ${shown(volumeName)}; ` +
-        "add it in the stack that creates the cluster, and refer to it here with Volume.fromId",
+      `an imported cluster has no addVolume; write new Volume(stack, id, { cluster, volumeName: ${shown(volumeName)} })`,
     );
   }
+}
+
+function outboundOf(cluster: IMesosCluster, agentGroupId?: string): LauncherProps["outbound"] {
+  if (agentGroupId === undefined) return undefined;
+  const props = { owner: cluster.clusterName, agentGroupId, rules: [] };
+  return () => childOf(cluster, "Outbound", (id) => new Outbound(cluster, id, props));
+}
+
+function createVolumes(
+  cluster: Construct,
+  { clusterName, ssh, forget = false }: MesosClusterAttributes & Pick<VolumesProps, "ssh">,
+  first: TerraformData,
+  agents?: VolumeAgents,
+): Volumes | undefined {
+  if (agents === undefined) return undefined;
+  const hosts = agents.all.map(({ host }) => host);
+  const props = { clusterName, ssh: { ...ssh, hosts }, forget, first, ready: [first], home: agents.identity };
+  return agents.isOnAws
+    ? new CloudVolumes(cluster, "Volumes", props, agents.all)
+    : new HostVolumes(cluster, "Volumes", props, agents.all);
+}
+
+/** Commands need the logins of the agents to reach this stack's volumes. Without any, the stack reads nothing about them. */
+function agentsOutput(volumes: Volumes): unknown {
+  return Lazy.anyValue({
+    produce: () => (volumes.isEmpty ? [] : volumes.agents.all.map(({ host }) => machineOutput(host))),
+  });
 }
 
 function isPlainMesos({ plainMesos, protection, defaultsVersion }: MesosClusterAttributes): boolean {

@@ -5,7 +5,7 @@ import { ValidationError } from "../../../errors";
 import { validateKind } from "../../../private/property-kinds";
 import { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps } from "../../../private/checked-props";
 import { originalProject } from "../../workloads/images/image-plan";
 import { referenceTo } from "./cluster-reference";
 import { DeployedValues } from "./deployed-values";
@@ -26,7 +26,7 @@ export function referToProject(
   folder: string,
   options: ProjectReferenceOptions,
 ): ClusterReference {
-  refuseUnknownProperties(scope, "ProjectReferenceOptions", options);
+  options = checkedProps(scope, "ProjectReferenceOptions", options);
   validateKind(scope, "workspace", options.workspace, { kind: "text" });
   const project = projectFolder(scope, folder);
   const { stack, outputName, output } = declaredCluster(
@@ -36,8 +36,9 @@ export function referToProject(
   );
   const { reader, ...home } = placeOf(scope, project, stack, workspaceOf(scope, stack, options.workspace));
   const state = new ProjectState(scope, "State", reader, outputName);
-  const values = new DeployedValues(output, state);
-  const title = terraformLiteral(`The cluster ${output.name} of the stack ${stack.name} in ${project}`);
+  const place = relative(originalProject(scope) ?? resolve(), project);
+  const title = terraformLiteral(`The cluster ${output.name} of the stack ${stack.name} in ${place}`);
+  const values = new DeployedValues(output, state, title);
   const { attributes, launcher } = referenceTo(values.cluster, options);
   const borrowed = {
     ...Object.fromEntries(["agents", "node_addresses", "urls"].map((name) => [name, values.list(name)])),
@@ -65,7 +66,7 @@ function projectFolder(scope: Construct, folder: string): string {
 function placeOf(scope: Construct, project: string, stack: SynthesizedStack, workspace: string) {
   if (originalProject(scope) === undefined) {
     const path = terraformLiteral(relative(resolve(), project));
-    return { project: path, stack: stack.name, workspace, reader: stateReader(stack, workspace) };
+    return { project: path, stack: stack.name, workspace, reader: stateReader(scope, stack, workspace) };
   }
   const copy = RehearsedStack.add(scope, project, stack);
   TerraformStack.of(scope).addDependency(copy);

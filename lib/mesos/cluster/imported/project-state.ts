@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { fromStackFolder } from "../../../private/stack-paths";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { Block, SynthesizedStack } from "./synthesized-project";
 import { validateLiteral } from "../../../private/value-checks";
@@ -51,8 +52,16 @@ export class ProjectState extends TerraformElement {
   }
 }
 
-/** Arguments of `terraform_remote_state` for the state of a stack. */
-export function stateReader({ folder, template }: SynthesizedStack, workspace: string): Block {
+/**
+ * Arguments of `terraform_remote_state` for the state of a stack.
+ *
+ * @param scope a construct of the stack that reads it
+ */
+export function stateReader(
+  scope: Construct,
+  { folder, template }: SynthesizedStack,
+  workspace: string,
+): Block {
   const { backend = {}, cloud } = template.terraform ?? {};
   if (cloud !== undefined) {
     const { hostname, organization, workspaces } = cloud;
@@ -64,7 +73,7 @@ export function stateReader({ folder, template }: SynthesizedStack, workspace: s
   if (type !== "local") return { backend: type, workspace, config: withoutCredentials(config) };
   const { path = "terraform.tfstate", workspace_dir: others = "terraform.tfstate.d" } = config ?? {};
   const file = workspace === DEFAULT ? String(path) : join(String(others), workspace, "terraform.tfstate");
-  return fileReader(resolve(folder, file));
+  return fileReader(fromStackFolder(scope, resolve(folder, file)));
 }
 
 /** The same for a state file, which need not exist. */

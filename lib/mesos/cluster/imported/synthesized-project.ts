@@ -34,6 +34,7 @@ export interface DeclaredOutput {
   readonly path: string;
   readonly shared: SharedOutput;
   readonly masters: readonly { readonly host: string; readonly name?: string }[];
+  readonly agents: DeclaredOutput["masters"];
 }
 
 /** A cluster that another project creates. */

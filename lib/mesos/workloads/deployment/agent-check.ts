@@ -33,4 +33,9 @@ export class AgentCheck {
     });
     waitFor(resource, this.check);
   }
+
+  /** Holds the check back until a resource exists, and with it all that the check holds. Call it after `hold`. */
+  public follow(earlier: ITerraformDependable): void {
+    if (this.check !== undefined) waitFor(this.check, earlier);
+  }
 }

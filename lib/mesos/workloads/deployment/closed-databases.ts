@@ -1,6 +1,6 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
-import { elementOf, type Reference, referencesIn, soleReference } from "../../../private/references";
+import { elementOf, referencesIn, soleReference } from "../../../private/references";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { plainTexts } from "./unlinked-names";
 
@@ -44,6 +44,7 @@ const PORTS = {
   oracle: 1521,
   redis: 6379,
   valkey: 6379,
+  memcached: 11211,
 };
 
 /** The databases of a task, one for each port. */
@@ -61,24 +62,28 @@ export function closedDatabase(cluster: AwsCluster, { property, port }: Database
     return undefined;
   return (
     `'${property}' has the address of a database on AWS, but the agents may not connect to its port, so connections will time out; ` +
-    `add { port: ${port ?? "PORT"}, securityGroupId: GROUP.id } to 'outbound' of ${cluster.node.path}, with the database's security group`
+    `call allowTo(GROUP, ${port ?? "PORT"}) of the task, with the database's security group`
   );
 }
 
 function portsIn(text: string): (number | undefined)[] {
   const attributes = referencesIn(text).filter(({ identifier }) => ATTRIBUTE.test(identifier));
   const names = text.includes(".amazonaws.com") ? [...text.matchAll(HOST_NAME)] : [];
-  return [...attributes.map(portOf), ...names.map(([, digits]) => (digits ? Number(digits) : undefined))];
+  return [
+    ...attributes.map((one) => portOfDatabase(elementOf(one) ?? {})),
+    ...names.map(([, digits]) => (digits ? Number(digits) : undefined)),
+  ];
 }
 
-function portOf(reference: Reference): number | undefined {
-  const { terraformResourceType = "", portInput, engineInput = "" } = (elementOf(reference) ?? {}) as Inputs;
+/** The port of a resource, if the synth knows it. */
+export function portOfDatabase(resource: object): number | undefined {
+  const { terraformResourceType = "", portInput, engineInput = "" } = resource as Inputs;
   // Such an instance has the port of its cluster.
   if (terraformResourceType.endsWith("_cluster_instance") || Token.isUnresolved(portInput)) return undefined;
   return portInput ?? Object.entries(PORTS).find(([engine]) => engineInput.includes(engine))?.[1];
 }
 
-/** The rules from `outbound`, and those that the program itself adds to the agents' group. */
+/** The rules from `outbound` and `allowTo`, and those that the program itself adds to the agents' group. */
 function addedRules({ node, agentSecurityGroupId }: AwsCluster): Inputs[] {
   const builtIn = new Set(node.tryFindChild("Firewall")?.node.findAll());
   const group = soleReference(agentSecurityGroupId)?.identifier;

@@ -1,4 +1,4 @@
-import { Lazy, TerraformOutput, TerraformStack, Token } from "cdktf";
+import { TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { Bastion, ClusterOutput as OutputValue } from "../../../contracts/output-format";
 import { clusterOutputName } from "../../../contracts/terraform-names";
@@ -7,6 +7,9 @@ import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { outputFormat } from "./format-gate";
 import { type SharedCluster, sharedOutput } from "./shared-cluster";
+import { addInternalOutput, outputListing } from "../../../private/internal-output";
+import { RawBlock } from "../../../private/raw-block";
+import { deployedHashOf } from "../../../private/construct-paths";
 
 /** Properties for `ClusterOutput`. */
 export interface ClusterOutputProps {
@@ -32,10 +35,10 @@ export interface ClusterOutputProps {
 /**
  * The output in which the command `cdktf-mesos` finds a cluster.
  *
- * It has only settings, addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral. It is marked
- * sensitive because Terraform would otherwise refuse it if one of them comes from a sensitive variable.
+ * It has only settings, addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral.
  */
 export class ClusterOutput extends Construct {
+  private readonly name: string;
   private readonly urls: string[] = [];
   private internalUrls?: string[];
 
@@ -58,14 +61,22 @@ export class ClusterOutput extends Construct {
       reboot_hours: props.rebootHours,
       urls: this.urls,
       internal_urls: this.internalUrls,
-      shared: props.shared && sharedOutput(props.shared),
+      shared: props.shared && sharedOutput(props.shared, TerraformStack.of(this)),
       ...props.borrowed,
     });
-    new TerraformOutput(this, "Resource", {
-      description: "Addresses of the cluster, for the command cdktf-mesos",
-      value: Lazy.anyValue({ produce }),
-      sensitive: true,
-    }).overrideLogicalId(clusterOutputName(clusterName, cluster.node.addr.slice(-8)));
+    this.name = clusterOutputName(clusterName, deployedHashOf(cluster));
+    addInternalOutput(this, this.name, "Addresses of the cluster, for the command cdktf-mesos", produce);
+    new RawBlock(this, "Unlisted", () => withoutCrossStackOutputs(TerraformStack.of(this)));
+  }
+
+  /**
+   * Expression for the deployed URL of the cluster in another stack. A token would add an output here, so a route there could not be
+   * deployed before this stack.
+   */
+  public urlIn(stack: TerraformStack): string {
+    const state = stack.registerIncomingCrossStackReference(TerraformStack.of(this));
+    const output = `data.terraform_remote_state.${state.friendlyUniqueId}.outputs.${this.name}`;
+    return `\${try(nonsensitive(sensitive(${output}.shared.entrance.url)), "")}`;
   }
 
   /** Adds the URL of a load balancer, unless that is in another stack: the two stacks would then depend on each other. */
@@ -74,6 +85,14 @@ export class ClusterOutput extends Construct {
     this.urls.push(url);
     if (isInternal) (this.internalUrls ??= []).push(url);
   }
+}
+
+/** cdktf would end a deploy with a line like `cross-stack-output-… = <sensitive>` for each address that another stack reads. */
+function withoutCrossStackOutputs(stack: TerraformStack): object {
+  const ids = stack.node.children
+    .map(({ node }) => node.id)
+    .filter((id) => id.startsWith("cross-stack-output-"));
+  return ids.length === 0 ? {} : outputListing(stack, Object.fromEntries(ids.map((id) => [id, {}])));
 }
 
 function bastionOf(ssh: ResolvedSshAccess): Bastion | undefined {

@@ -10,7 +10,6 @@ import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { unplacedWarning } from "../placement/first-fit";
 import { requireGroup } from "../placement/groups";
-import { type IVolume } from "../volumes/volume";
 import { type Sharers } from "../../../contracts/definition-format";
 import { warnAtSynth } from "../../../private/synth-output";
 
@@ -59,6 +58,11 @@ export class DeclaredTasks {
     return this.tasks.map(({ spec }) => spec);
   }
 
+  /** Whether any service or job has the property `dependsOn`. */
+  public get hasDependsOn(): boolean {
+    return [...this.tasks, ...this.jobs].some(({ spec }) => spec.dependsOn?.length);
+  }
+
   /** Names of the jobs declared so far. */
   public get jobNames(): readonly string[] {
     return this.jobs.map(({ spec }) => spec.taskName);
@@ -103,19 +107,20 @@ export class DeclaredTasks {
 
 /** The tasks and jobs of one stack that mount each volume. Only these may use it at the same time. */
 class VolumeUsers {
-  private readonly names = new Map<IVolume, Set<string>>();
+  /** By the resource of each volume, which a program may know as several objects. */
+  private readonly names = new Map<string, Set<string>>();
 
   /** Registers the mounts of a task. */
   public add({ taskName, volumes }: TaskSettings): void {
-    for (const { volume } of volumes)
-      this.names.set(volume, (this.names.get(volume) ?? new Set()).add(taskName));
+    for (const { resource } of volumes.map(({ volume }) => volume._place))
+      this.names.set(resource, (this.names.get(resource) ?? new Set()).add(taskName));
   }
 
   /** The others that mount the volumes of a task, in an order that does not depend on the code; undefined if there are none. */
   public sharersOf(taskName: string): Sharers | undefined {
     const shared = [...this.names]
       .filter(([, names]) => names.has(taskName) && names.size > 1)
-      .map(([{ _place }, names]) => [_place.resource, [...names].filter((one) => one !== taskName).sort()]);
+      .map(([resource, names]) => [resource, [...names].filter((one) => one !== taskName).sort()]);
     return shared.length === 0 ? undefined : (Object.fromEntries(shared.sort()) as Sharers);
   }
 }

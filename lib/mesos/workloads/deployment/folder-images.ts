@@ -3,6 +3,7 @@ import { type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { FOLDER_REGISTRY, type ImageBuild } from "../../../contracts/image-build";
 import { PropertyError } from "../../../errors";
+import { dropCircularWaits } from "../../../private/circular-waits";
 import { withMetadata } from "../../../private/with-metadata";
 import { BuildFiles } from "../images/build-files";
 import { type ImagePlan, imagePlan } from "../images/image-plan";
@@ -33,6 +34,7 @@ interface ImageLauncher extends Construct, LauncherAccess {
   readonly isPlainMesos: boolean;
   agentRoleArns(): readonly string[];
   readonly files: { upload(): NullResource[] };
+  readonly tasks: { readonly hasDependsOn: boolean };
 }
 
 /** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
@@ -101,8 +103,12 @@ export class FolderImages extends Construct {
    */
   public order(image: string, resource: NullResource, kind: "services" | "jobs"): void {
     const services = this.find(image)?.services;
-    if (kind === "jobs") services?.hold(resource);
-    else services?.add(resource);
+    if (kind === "services") return services?.add(resource);
+    if (services === undefined) return;
+    services.hold(resource);
+    // A service may wait for the job, but only through some task's `dependsOn`. The search for that is slow.
+    const { tasks } = this.launcher;
+    dropCircularWaits(resource, () => (tasks.hasDependsOn ? services.all : []));
   }
 
   /** The builds of all images. */

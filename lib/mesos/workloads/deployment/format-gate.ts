@@ -8,6 +8,7 @@ import { withMetadata } from "../../../private/with-metadata";
 import { addCheck } from "../../../private/kept-value";
 import { stackVariable, OPTIONAL_TEXT } from "../../../private/shared-children";
 import { ERROR_CODES } from "../../../contracts/condition-marks";
+import { requireSavedState } from "../../../private/errored-state";
 
 /** States refer to it, so it must never change. */
 const GATE_PROVIDER = "needs_a_newer_cdktf_mesos_and_this_cluster";
@@ -29,6 +30,7 @@ export function formatGate(scope: Construct, clusterName: string, oldest: Terraf
   const isNew = `A later release of cdktf-mesos has deployed the cluster ${clusterName}. Nothing was changed. Install that release, and deploy again.`;
   addCheck(gate, "postcondition", `self.input >= ${FORMAT} || ${isIn("running")}`, isOld);
   addCheck(gate, "postcondition", `self.input <= ${FORMAT}`, isNew);
+  requireSavedState(gate);
   return withMetadata(gate, () => ({ formatOf: { cluster: clusterName, oldest: oldest.friendlyUniqueId } }));
 }
 

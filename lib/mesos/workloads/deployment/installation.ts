@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import type { TaskSpec } from "../../../contracts/task-spec";
 import type { Launcher } from "./launcher";
 import type { TaskInstallation } from "../../../contracts/deploy-steps";
+import { childOf } from "../../../private/shared-children";
 import { localStep } from "../../ssh/step";
 import { FilesAsset } from "../task-definitions/files-asset";
 import { definitionText } from "../task-definitions/task-definition";
@@ -10,9 +11,10 @@ import type { FilesArchive } from "../task-properties/files-archive";
 import type { TaskSecret } from "../task-properties/task-secret";
 import { onMasters } from "./launcher-access";
 import { sentSecrets } from "./terraform-secrets";
+import { PASSIVE_TRIGGERS } from "../../../contracts/spec-record";
 
-/** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
-export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
+/** The generation always differs, and the fingerprints do on another computer, so only the other triggers may replace a resource. */
+export const KEEP_GENERATION = { ignoreChanges: PASSIVE_TRIGGERS.map((name) => `triggers["${name}"]`) };
 
 /** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters. */
 export function generationTrigger(): Record<string, string> {
@@ -49,7 +51,7 @@ export function installOnLaunchers(
     secretFiles: Object.entries(secrets).flatMap(([key, { _file }]) =>
       _file === undefined ? [] : [[definitionText(key), _file] as const],
     ),
-    archiveFile: archive && new FilesAsset(scope, "Files", archive).path,
+    archiveFile: archive && childOf(scope, "Files", (id) => new FilesAsset(scope, id, archive)).path,
     hasHeldSecrets: sent.length > 0 || undefined,
   });
   return [...sent.map((input) => localStep(scope, "send-secrets", { ...task, ...input })), last];

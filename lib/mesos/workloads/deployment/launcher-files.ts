@@ -7,6 +7,7 @@ import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { withMetadata } from "../../../private/with-metadata";
 import { Amendments } from "../task-definitions/amendments";
+import { requireFinishedReplacement } from "./finished-replacement";
 import { formatGate, requireGate } from "./format-gate";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "../../node/node-artifacts";
@@ -58,6 +59,7 @@ export class LauncherFiles {
         dependsOn: [removal, gate],
         provisioners: onNode(launcher, launcher.ssh, machine, steps),
       });
+      if (index === 0) requireFinishedReplacement(resource, props.clusterName, machine.host);
       return withMetadata(resource, () => ({ amendments: launcher.amendments.entries() }));
     });
     return this.resources;

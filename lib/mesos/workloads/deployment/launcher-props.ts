@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import type { TerraformData } from "../../../private/terraform-data";
 import { type ClusterOutputProps } from "./cluster-output";
 import type { OpenPort } from "../../../contracts/ports";
+import type { Outbound } from "../../access/firewall/outbound";
 import type { Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { type DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
@@ -72,6 +73,8 @@ export interface LauncherProps extends SharedCluster {
   readonly oldest?: TerraformData;
   /** The routers, unless the cluster is imported. */
   readonly routers?: Routers;
+  /** Gives this stack's outbound rules, if the agents' security group is known. */
+  readonly outbound?: () => Outbound;
   /** Set for hosts with `firewall: false`. */
   readonly lacksFirewall?: boolean;
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */

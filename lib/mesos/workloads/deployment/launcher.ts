@@ -13,7 +13,7 @@ import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
 import { Preparations, StartOrder } from "./preparations";
 import { DeclaredRoutes } from "./declared-routes";
-import type { Routers } from "../../access/routes/routers";
+import type { Entrance, Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { type MesosHost } from "../../ssh/mesos-host";
 import { FollowedTasks } from "../task-definitions/followed-tasks";
@@ -29,6 +29,7 @@ import type { ClusterLauncher, IMesosCluster } from "../i-mesos-cluster";
 import { RawBlock } from "../../../private/raw-block";
 import { followRenamedProject } from "../../../private/recorded-backend";
 import { atSynth } from "../../../private/synth-output";
+import { originsOf, UrlsOutput } from "./urls";
 
 /** The process on each master that starts tasks with `mesos-execute`, and the parts that know the tasks of a stack. `task-registration.ts` adds a task to them. */
 export class Launcher extends Construct implements ClusterLauncher {
@@ -111,8 +112,16 @@ export class Launcher extends Construct implements ClusterLauncher {
     // A comment: Terraform ignores it, and `cdktf-mesos-tools draw` and `reach` read it.
     new RawBlock(this, "Summary", () => ({ "//": { mesos: { [scope.node.path]: this.summary() } } }));
     const { hosts: masters, machines } = props;
-    const output = { ...props, cluster: scope, masters, agents: [], shared: machines && props, ...machines };
+    const output = {
+      ...props,
+      cluster: scope,
+      masters,
+      agents: [],
+      shared: machines && this.shared,
+      ...machines,
+    };
     this.output = new ClusterOutput(this, "Output", output);
+    UrlsOutput.of(this).add(() => originsOf(this.specs, () => this.entrance()));
     provideNullProvider(this);
     atSynth(this, () => followRenamedProject(this));
   }
@@ -163,7 +172,14 @@ export class Launcher extends Construct implements ClusterLauncher {
 
   /** The values with which another stack runs tasks on the cluster. */
   public get shared(): SharedCluster {
-    return this.props;
+    const { routers, entrance } = this.props;
+    const own = (stack: TerraformStack) => routers?.entranceFrom(stack, () => this.output.urlIn(stack)) ?? {};
+    return { ...this.props, entrance: entrance ?? own };
+  }
+
+  /** The way to the routes, with values for this stack. Call it at synth. */
+  public entrance(): Entrance {
+    return this.shared.entrance?.(TerraformStack.of(this)) ?? {};
   }
 
   /** Name of the cluster. */
@@ -186,6 +202,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     const own = this.tasks.specs.filter((spec) => spec.agentGroup === agentGroup);
     const taken = own.flatMap(({ hostPorts }) => hostPorts);
     return [...this.servedPorts].filter((port) => !taken.includes(port));
+  }
+
+  /** Gives this stack's outbound rules, if the agents' security group is known. */
+  public get outbound(): LauncherProps["outbound"] {
+    return this.props.outbound;
   }
 
   /** The routers, unless the cluster is imported. */

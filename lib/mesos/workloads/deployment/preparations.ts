@@ -5,6 +5,11 @@ export class Preparations {
   private readonly steps = new Set<ITerraformDependable>();
   private readonly held = new Set<TerraformResource>();
 
+  /** The steps so far. */
+  public get all(): ITerraformDependable[] {
+    return [...this.steps];
+  }
+
   /** Adds a step that must succeed first. */
   public add(step: ITerraformDependable): void {
     if (this.steps.has(step)) return;

@@ -1,10 +1,13 @@
 /** Makes a service or a job known to the parts of its cluster's launcher: first its name, and then its resources. */
 import type { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import type { ITerraformDependable } from "cdktf";
+import { type ITerraformDependable, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { followProvider } from "../../../private/aws-provider";
 import { dropCircularWaits } from "../../../private/circular-waits";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
+import { FINGERPRINTS_TRIGGER, VALUE_PREFIX } from "../../../contracts/spec-record";
+import { fingerprintsTrigger } from "../task-definitions/fingerprints";
+import { hasLazyText, specTriggers, withLazyTexts } from "../task-definitions/spec-record";
 import { SecretRights } from "../task-definitions/secret-rights";
 import type { CompleteTask } from "../task-properties/task-rules";
 import { Applications } from "./applications";
@@ -67,14 +70,66 @@ export function connectTask(
   const launcher = Launcher.of(task.cluster);
   useUploads(task, [installed, done], {
     repair: launcher.repair,
-    prepareFor: (user, resource) => prepareFor(launcher, user, resource),
+    prepareFor(uploaded) {
+      prepareFor(launcher, task, uploaded);
+      // Other tasks wait for the same upload, and this one may depend on them.
+      dropCircularWaits(uploaded, () => task.dependsOn ?? []);
+    },
   });
   prepareFor(launcher, task, installed);
   useRole(scope, launcher, task, installed);
-  limitSecrets(scope, installed, task.secrets);
+  limitSecrets(scope, installed, task);
   launcher.policies.add(scope, task, installed);
+  awaitLazyTexts(scope, task, spec, version);
   launcher.followed.add(spec, version);
   launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);
+}
+
+/** The triggers that describe the spec of a task. */
+export function versionTriggers(
+  scope: Construct,
+  task: CompleteTask,
+  spec: TaskSpec,
+): Record<string, string> {
+  const { privateKeyFile } = Launcher.of(task.cluster).ssh;
+  return {
+    ...specTriggers(spec, task.cluster.clusterName),
+    ...fingerprintsTrigger(scope, privateKeyFile, spec, task),
+  };
+}
+
+/** Brings the triggers, limits and rights of a connected task in line with its changed variables and secrets. */
+export function updateTask(
+  scope: Construct,
+  task: CompleteTask,
+  spec: TaskSpec,
+  { installed, version }: Omit<TaskResources, "done">,
+): void {
+  const launcher = Launcher.of(task.cluster);
+  version.triggers = { ...otherTriggers(version), ...versionTriggers(scope, task, spec) };
+  awaitLazyTexts(scope, task, spec, version);
+  launcher.followed.add(spec, version);
+  limitSecrets(scope, installed, task);
+  for (const policy of secretRights(scope, launcher, task)) waitFor(installed, policy);
+}
+
+function otherTriggers({ triggersInput = {} }: NullResource): Record<string, string> {
+  const isOther = (name: string) => !name.startsWith(VALUE_PREFIX) && name !== FINGERPRINTS_TRIGGER;
+  return Object.fromEntries(Object.entries(triggersInput).filter(([name]) => isOther(name)));
+}
+
+/** The resources whose triggers are computed at synth. An override cannot be taken back. */
+const awaiting = new WeakSet<NullResource>();
+
+/** Until its result is known, a `Lazy` counts as a Terraform value, which the plan and the state would show. */
+function awaitLazyTexts(scope: Construct, task: CompleteTask, spec: TaskSpec, version: NullResource): void {
+  if (!hasLazyText(spec) && !awaiting.has(version)) return;
+  awaiting.add(version);
+  const produce = () => ({
+    ...otherTriggers(version),
+    ...versionTriggers(scope, task, withLazyTexts(scope, spec)),
+  });
+  version.addOverride("triggers", Lazy.anyValue({ produce }));
 }
 
 /** Lets the agents that may run a task pull its image from Amazon ECR. */
@@ -90,11 +145,14 @@ function aliases(scope: Construct, launcher: Launcher, task: CompleteTask): ITer
   return [childOf(launcher, "Applications", create).add(scope, task)];
 }
 
-/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
+/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. A second call only updates it. */
 function secretRights(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
   const { masterRoleArn: roleArn } = launcher;
   const secrets = Object.values(task.secrets).flatMap(({ _stored }) => _stored ?? []);
   if (roleArn === undefined || secrets.length === 0) return [];
+  const granted = scope.node.tryFindChild("SecretRights") as SecretRights | undefined;
+  granted?.allow(secrets);
+  if (granted !== undefined) return [];
   const rights = new SecretRights(scope, "SecretRights", roleArn, secrets);
   followProvider(rights, launcher);
   return [rights.policy];

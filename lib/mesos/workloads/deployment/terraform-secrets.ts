@@ -1,7 +1,7 @@
 /** The secrets of a task that only Terraform knows. A provisioner can get them only in its environment, whose size is limited. */
-import { Fn, TerraformLocal, type TerraformResource, Token } from "cdktf";
+import { Fn, type TerraformResource, Token } from "cdktf";
 import type { Construct } from "constructs";
-import { childOf } from "../../../private/shared-children";
+import { localOf } from "../../../private/shared-children";
 import { FILE_PREFIX } from "../../../contracts/definition-format";
 import type { SentSecrets } from "../../../contracts/deploy-steps";
 import { addCheck } from "../../../private/kept-value";
@@ -18,6 +18,9 @@ type Secrets = Readonly<Record<string, TaskSecret>>;
 
 /** Linux allows 128 KiB in a variable, and macOS 1 MiB in all of a process together. In characters. */
 const [PART, STEP] = [120_000, 720_000];
+
+/** For one secret of a route, which must fit into a variable in base64. */
+const MOST_ROUTE_BYTES = 96_000;
 
 /** Enough for `FILE_LIMITS.compressedBytes` in base64, with the names of the files. Nothing compresses a secret. */
 const FILE_STEPS = 4;
@@ -40,23 +43,19 @@ export function sentSecrets(scope: Construct, all: Secrets): SentSecrets[] {
   });
 }
 
-/** Stops a plan with secrets that are too large to reach the task. */
-export function limitSecrets(scope: Construct, resource: TerraformResource, all: Secrets): void {
-  const { files, others } = inBase64(scope, all);
+/** Stops a plan with secrets that are too large to reach the task. A second call replaces the limits. */
+export function limitSecrets(scope: Construct, resource: TerraformResource, task: CompleteTask): void {
+  const { files, others } = inBase64(scope, task.secrets);
   const limit = (id: string, secrets: typeof files, bytes: number, problem: string) => {
     if (secrets.length === 0) return;
-    const length = sensitiveLocal(
-      scope,
-      id,
-      Fn.lengthOf(
-        Fn.join(
-          "",
-          secrets.map(([, value]) => value),
-        ),
-      ),
-    );
+    const values = secrets.map(([, value]) => value);
+    const length = sensitiveLocal(scope, id, Fn.lengthOf(Fn.join("", values)));
     // Base64 pads each one.
     const most = 4 * (Math.floor(bytes / 3) + secrets.length);
+    const kept = resource.lifecycle?.precondition?.filter(
+      ({ condition }) => !condition.includes(`${length} <=`),
+    );
+    resource.lifecycle = { ...resource.lifecycle, precondition: kept };
     addCheck(
       resource,
       "precondition",
@@ -77,6 +76,13 @@ export function limitSecrets(scope: Construct, resource: TerraformResource, all:
     FILE_LIMITS.compressedBytes,
     `'files' must have at most ${mebibytes} MiB of secrets, got more; let the task fetch them, or keep them in a volume`,
   );
+  for (const secret of inBase64(scope, routeSecrets(task)).others)
+    limit(
+      `SecretLength-${secret[0]}`,
+      [secret],
+      MOST_ROUTE_BYTES,
+      `'routes' must have at most ${MOST_ROUTE_BYTES} bytes in each password, htpasswd, private key or header, got more; use a shorter one`,
+    );
 }
 
 function inBase64(scope: Construct, secrets: Secrets) {
@@ -89,8 +95,7 @@ function inBase64(scope: Construct, secrets: Secrets) {
 
 /** Terraform computes a local value once in a run, so all parts are of the same value, and its errors do not show it. */
 function sensitiveLocal(scope: Construct, id: string, value: unknown): string {
-  const local = childOf(scope, id, () => new TerraformLocal(scope, id, Fn.sensitive(value)));
-  return `local.${local.friendlyUniqueId}`;
+  return `local.${localOf(scope, id, Fn.sensitive(value)).friendlyUniqueId}`;
 }
 
 /** Adds the hashes by which a spec changes with the values of the task's secrets in Terraform. Those of its routes restart no task. */

@@ -1,74 +1,126 @@
 import { posix } from "node:path";
-import { Annotations, Aspects, Lazy } from "cdktf";
-import { childOf } from "../../../private/shared-children";
-import type { Launcher } from "../deployment/launcher";
-import { sha256 } from "../../../contracts/hash";
-import { localInputOf } from "../../../private/local-state";
-import { TerraformData } from "../../../private/terraform-data";
-import { terraformLiteral } from "../../../private/terraform-literal";
 import {
-  type DataLoss,
+  dependable,
+  Lazy,
+  type TerraformElement,
+  TerraformModule,
+  TerraformResource,
+  TerraformStack,
+} from "cdktf";
+import {
   type DataMount,
-  dataLosses,
-  lossText,
+  memoryFile,
   RECORD_KEY,
-  recordedServices,
   recordText,
   type ServiceData,
 } from "../../../contracts/data-losses";
+import { sha256 } from "../../../contracts/hash";
+import { elementsByAddress } from "../../../private/references";
+import { pathRecordOf } from "../../../private/rename-guard";
+import { childOf } from "../../../private/shared-children";
+import { TerraformData } from "../../../private/terraform-data";
+import { withMetadata } from "../../../private/with-metadata";
+import { atDestroy } from "../../ssh/on-destroy";
+import { localStep } from "../../ssh/step";
+import type { Launcher } from "../deployment/launcher";
+import { waitFor } from "../deployment/preparations";
 import type { TaskVolume } from "../task-properties/task-volume";
 import type { IVolume } from "../volumes/volume";
+import { Volumes } from "../volumes/volumes";
 
-const ID = "ComposeData";
+const [ID, GATE] = ["ComposeData", "DataGate"];
 
 /**
  * Records where the tasks and Compose services of a cluster keep their data. One resource has them all, so that it sees a renamed one.
  *
- * A condition cannot read the old value of an attribute that it lets change. So our commands compare the two in their plan, and for
- * `cdktf deploy` the synth does, if the state is a local file. Only then can the synth also keep the entries of removed services.
+ * A condition cannot read the old value of an attribute that it lets change. So our commands compare the two in their plan, and in a
+ * plain apply the step `check-data` does. docs/decisions/0033-guards-live-in-the-stack.md explains the three resources beside this one.
  */
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
   public static of(launcher: Launcher): DataRecord {
-    return childOf(launcher, ID, () => new DataRecord(launcher));
+    const record = childOf(launcher, ID, () => new DataRecord(launcher));
+    const volumes = launcher.node.scope && Volumes.of(launcher.node.scope);
+    for (const removal of [launcher.teardown.services, volumes?.removal]) record.checkBefore(removal);
+    return record;
   }
+
+  private readonly check: TerraformData;
+  private readonly memory: TerraformData;
+  private readonly removals = new Set<TerraformData>();
 
   private constructor(
     launcher: Launcher,
     /** By the names of their tasks. */
     public readonly services = new Map<string, ServiceData>(),
-    private readonly removed = new Map<string, ServiceData>(),
   ) {
     super(launcher, ID, {
-      input: {
-        [RECORD_KEY]: Lazy.stringValue({ produce: () => recordText(services.values(), removed.values()) }),
-      },
+      input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => recordText(services.values()) }) },
       dependsOn: launcher.files.upload(),
     });
     // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
     launcher.agentCheck.hold(this);
-    Aspects.of(this).add({ visit: () => this.compareWithState() });
+    this.check = new TerraformData(launcher, "DataCheck", {
+      triggersReplace: { hash: this.hash },
+      // A local state is empty until some resource exists, and the step cannot tell that from one that is being written.
+      dependsOn: [pathRecordOf(launcher)],
+      lifecycle: { createBeforeDestroy: true },
+    });
+    withMetadata(this.check, () => ({ isGuard: true, checksData: true }));
+    this.memory = this.createMemory(launcher);
+    this.check.provisioners = [this.step("${self.id}")];
+    waitFor(this, this.memory);
+    launcher.agentCheck.follow(this.check);
+    this.createGate(launcher);
   }
 
-  private compareWithState(): void {
-    const input = localInputOf(this);
-    const [before, removed] = [recordedServices(input), recordedServices(input, "removed")];
-    for (const old of [...before, ...removed])
-      if (!this.services.has(old.task)) this.removed.set(old.task, old);
-    const losses = dataLosses(before, [...this.services.values()], removed);
-    if (losses.length > 0) this.refuse(losses);
+  private get hash(): string {
+    return Lazy.stringValue({ produce: () => sha256(recordText(this.services.values())) });
   }
 
-  /** The condition passes in a destroy, with a new state, and when `move-data` replaces the record. */
-  private refuse(losses: readonly DataLoss[]): void {
-    // `cdktf deploy` can lose the end of Terraform's output.
-    Annotations.of(this).addWarning(`a deploy will be refused: ${lossText(losses)}`);
-    const condition = `\${sha256(self.input.${RECORD_KEY}) == "${sha256(recordText(this.services.values(), this.removed.values()))}"}`;
-    this.lifecycle = {
-      ignoreChanges: ["input"],
-      postcondition: [{ condition, errorMessage: terraformLiteral(lossText(losses)) }],
-    };
+  /** It keeps the entries of removed services. Terraform reads the file only once the check has written it, because its name is unknown before. */
+  private createMemory(launcher: Launcher): TerraformData {
+    const check = `${dependable(this.check)}.id`;
+    const text = `\${sensitive(try(file(format("${memoryFile(this.friendlyUniqueId, "%s")}", ${check})), ""))}`;
+    const memory = new TerraformData(launcher, "DataMemory", {
+      triggersReplace: { check: `\${${check}}`, [RECORD_KEY]: text },
+      lifecycle: { createBeforeDestroy: true, ignoreChanges: [`triggers_replace.${RECORD_KEY}`] },
+    });
+    return withMetadata(memory, () => ({ isGuard: true, remembersData: true }));
   }
+
+  /** It depends on the whole stack, so Terraform destroys it before it changes anything else. */
+  private createGate(launcher: Launcher): void {
+    const gate = new TerraformData(launcher, GATE, {
+      triggersReplace: { check: this.check.getStringAttribute("id") },
+      provisioners: [atDestroy(this.step())],
+    });
+    const others = () =>
+      [...elementsByAddress(TerraformStack.of(this))]
+        .filter(([, one]) => one.node.id !== GATE && isManaged(one))
+        .map(([address]) => address)
+        .sort();
+    gate.addOverride("depends_on", Lazy.anyValue({ produce: others }));
+    withMetadata(gate, () => ({ isGuard: true }));
+  }
+
+  /** A deploy that fails leaves no gate, and Terraform removes things without waiting for the check. */
+  private checkBefore(removal: TerraformData | undefined): void {
+    if (removal === undefined || this.removals.has(removal)) return;
+    this.removals.add(removal);
+    removal.provisioners &&= [atDestroy(this.step()), ...removal.provisioners];
+  }
+
+  private step(id?: string) {
+    const [record, memory] = [this.friendlyUniqueId, this.memory.friendlyUniqueId];
+    return localStep(this, "check-data", { record, memory, hash: this.hash, id });
+  }
+}
+
+/** Whether it is a module or a resource of the synthesized stack. cdktf leaves out a resource after `moveTo` or `moveToId`. */
+function isManaged(one: TerraformElement): boolean {
+  if (one instanceof TerraformModule) return true;
+  return one instanceof TerraformResource && !(one as unknown as { _hasMoved: boolean })._hasMoved;
 }
 
 /** The name of a volume in the record. */

@@ -126,11 +126,11 @@ function obstacleOf(
   isOnlyCache: boolean,
 ): Obstacle | undefined {
   if (task.isPlainMesos) return { cause: "a plain Mesos has no volumes" };
-  const volumes = Volumes.of(task.cluster);
+  const volumes = Volumes.ofCreated(task.cluster);
   if (volumes === undefined)
     return {
       cause: "its cluster is in another stack",
-      fix: "add a volume in that stack, and mount it with Volume.fromId",
+      fix: "mount a Volume there",
     };
   const place = volumes.placeOfImageVolumes;
   const advice = `add the volume "${IMAGE_VOLUMES}" before the task`;

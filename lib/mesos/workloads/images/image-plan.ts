@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
-import { Annotations, App, Token } from "cdktf";
+import { Annotations, App } from "cdktf";
 import type { Construct } from "constructs";
 import { ORIGINAL_PROJECT } from "../../../contracts/context-keys";
 import { PropertyError, ValidationError } from "../../../errors";
@@ -26,6 +26,7 @@ import { checkEnvFile } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
+import { hasPlaceholder } from "../../../private/placeholders";
 import { invalid } from "../../../private/value-checks";
 import { statsOf } from "../../../private/file-kind";
 import { sha256 } from "../../../contracts/hash";
@@ -103,7 +104,7 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
     ...named,
     ...exclude.map((one) => ["exclude", one] as const),
   ]) {
-    if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
+    if (text === undefined || (typeof text === "string" && !hasPlaceholder(text) && !text.includes("\0")))
       continue;
     throw invalid(scope, `image.${property}`, "be a text that is known at synth", text);
   }

@@ -11,12 +11,13 @@ import {
 } from "../deployment/installation";
 import { launcherTriggers, onMasters } from "../deployment/launcher-access";
 import { localStep, stepAccess } from "../../ssh/step";
-import { markedSpec, specTriggers } from "../task-definitions/spec-record";
+import { markedSpec, withLazyTexts } from "../task-definitions/spec-record";
 import { mountedUploads } from "../volumes/uploads/upload-users";
 import type { VolumeHost } from "../volumes/volume-host";
 import type { JobSpec } from "./job-spec";
-import { connectTask, declareTask } from "../deployment/task-registration";
+import { connectTask, declareTask, updateTask, versionTriggers } from "../deployment/task-registration";
 import { Launcher } from "../deployment/launcher";
+import { keepPath } from "../../../private/rename-guard";
 
 type Backup = { readonly agent: VolumeHost; readonly folder: string };
 
@@ -27,16 +28,28 @@ const GENERATION = "${self.triggers.generation}";
  * installs the job again, but neither repeats its run nor moves the time from which its schedule counts.
  *
  * @param backup the agent and the folder of its volume, if it is the job of a `VolumeBackup`
+ * @returns a function that gives it another spec, after its variables have changed
  */
-export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backup?: Backup): void {
+export function installJob(
+  scope: Construct,
+  job: JobSpec,
+  spec: TaskSpec,
+  backup?: Backup,
+): (spec: TaskSpec) => void {
   const { task, runOnDeploy } = job;
   const name = task.taskName;
   const launcher = Launcher.of(task.cluster);
+  // An application keeps its own path.
+  if (ApplicationUpdate.of(scope) === undefined) keepPath(scope, [`job ${name}`]);
   const version = new NullResource(scope, "Version", {
-    triggers: { ...specTriggers(scope, spec), ...generationTrigger() },
+    triggers: { ...versionTriggers(scope, task, spec), ...generationTrigger() },
     lifecycle: KEEP_GENERATION,
   });
-  const texts = { secrets: task.secrets, archive: task.archive, spec };
+  const texts = () => ({ secrets: task.secrets, archive: task.archive, spec });
+  const installation = () =>
+    installOnLaunchers(scope, launcher, name, texts(), (input) =>
+      localStep(scope, "install-job", { ...input, generation: GENERATION }),
+    );
   const installed = new NullResource(scope, "Resource", {
     triggers: {
       version: version.id,
@@ -44,19 +57,23 @@ export function installJob(scope: Construct, job: JobSpec, spec: TaskSpec, backu
       ...launcherTriggers(launcher),
     },
     dependsOn: [...declareTask(scope, task, runOnDeploy), ...(backup ? [backup.agent.offered] : [])],
-    provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
-      localStep(scope, "install-job", { ...input, generation: GENERATION }),
-    ),
+    provisioners: installation(),
   });
+  const json = () => markedSpec(withLazyTexts(scope, spec)).json;
   withMetadata(installed, () => ({
-    installs: { name, isJob: true, spec: markedSpec(spec).json, amendment: launcher.amendments.of(name) },
+    installs: { name, isJob: true, spec: json(), amendment: launcher.amendments.of(name) },
     backsUp: backup?.folder,
   }));
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   connectTask(scope, task, spec, { installed, version, done: run });
   if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
-  if (backup) createCheck(scope, job, texts, version, backup.agent);
+  if (backup) createCheck(scope, job, texts(), version, backup.agent);
+  return (changed) => {
+    spec = changed;
+    installed.provisioners = installation();
+    updateTask(scope, task, spec, { installed, version });
+  };
 }
 
 /** The check of a backup is the last step, so it sees the room that the services leave, and its failure holds none of them back. */

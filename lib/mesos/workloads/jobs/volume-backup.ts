@@ -1,6 +1,7 @@
 import { Annotations, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { checkedProps } from "../../../private/checked-props";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { Launcher } from "../deployment/launcher";
@@ -71,6 +72,7 @@ export class VolumeBackup extends Construct {
     if (props?.heartbeatUrl !== undefined) requireSecret(this, "heartbeatUrl", props.heartbeatUrl);
     validateKinds(this, props, { required: REQUIRED, optional: OPTIONAL });
     refuseUnknown(this, "props", props, Object.keys({ ...REQUIRED, ...OPTIONAL }));
+    props = checkedProps(this, "VolumeBackupProps", props);
     const { volume, keep, repository, password, heartbeatUrl, ...shared } = props;
     const agent = agentOf(this, volume);
     wholeNumber(1, 100_000)(this, "keep", keep);
@@ -115,13 +117,16 @@ export class VolumeBackup extends Construct {
 function agentOf(scope: Construct, volume: IVolume): VolumeHost {
   const place = (volume as Partial<IVolume>)._place;
   if (place === undefined) {
-    throw new ValidationError(scope, "'volume' must be a result of addVolume, got something else");
+    throw new ValidationError(
+      scope,
+      "'volume' must be a Volume or a result of addVolume, got something else",
+    );
   }
   if (place.agent !== undefined && TerraformStack.of(volume) === TerraformStack.of(scope)) return place.agent;
   throw new ValidationError(
     scope,
     `'volume' must be added in this stack, got "${volume.volumeId}" of another one; ` +
-      "declare the backup in the stack of the cluster, with the result of addVolume",
+      "declare the backup in the stack that declares the volume",
   );
 }
 

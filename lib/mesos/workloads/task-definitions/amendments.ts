@@ -3,7 +3,6 @@ import type { AmendmentEntry } from "../../../contracts/resource-metadata";
 import { sha256 } from "../../../contracts/hash";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
-import type { FixedAddress } from "../../../contracts/address-format";
 import { definitionText } from "./task-definition";
 import type { Sharers } from "../../../contracts/definition-format";
 import type { Policy } from "../../../contracts/policy-format";
@@ -56,8 +55,11 @@ export class Amendments {
   /** The amendments of all services and jobs. */
   public entries(): AmendmentEntry[] {
     const { specs, jobNames } = this.declared();
-    return [...specs.map(({ taskName }) => taskName), ...jobNames].map((task) => {
-      const amendment = this.of(task);
+    const restarts = new Map<string, string[]>(specs.map(({ taskName }) => [taskName, []]));
+    for (const task of jobNames) restarts.set(task, []);
+    for (const spec of specs) for (const task of followedBy(spec)) restarts.get(task)?.push(spec.taskName);
+    return [...restarts].map(([task, followers], index) => {
+      const amendment = this.amendment(task, specs[index], followers);
       const sharers = Object.values(amendment.sharers ?? {}).flatMap((names) => names ?? []);
       const related = [...(amendment.restarts ?? []), ...sharers];
       return { task, related, line: `${task} ${definitionText(amendment)}\n` };
@@ -66,37 +68,35 @@ export class Amendments {
 
   /** The amendment of one service or job. */
   public of(taskName: string): Amendment {
-    const restarts = this.restartedAfter(taskName);
+    const { specs } = this.declared();
+    const followers = specs
+      .filter((spec) => followedBy(spec).includes(taskName))
+      .map((spec) => spec.taskName);
+    return this.amendment(
+      taskName,
+      specs.find((spec) => spec.taskName === taskName),
+      followers,
+    );
+  }
+
+  /** @param spec undefined for a job */
+  private amendment(taskName: string, spec: TaskSettings | undefined, restarts: string[]): Amendment {
+    // An amendment arrives before its definition. So a service that gains a volume may still have its data in the container.
+    const mayMove = spec?.updateStrategy === UpdateStrategy.START_FIRST && spec.volumes.length === 0;
     return {
       entrypointWords: this.entrypoints.get(taskName),
       restarts: restarts.length === 0 ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
-      address: this.addressOf(taskName),
-      mayComplete: this.specOf(taskName)?.mayComplete || undefined,
-      mayMove: this.mayMove(taskName) || undefined,
+      address: spec?.fixedAddress ? { graceSec: spec.killGraceSec } : undefined,
+      mayComplete: spec?.mayComplete || undefined,
+      mayMove: (mayMove && this.movable.has(taskName)) || undefined,
       policy: this.policies.of(taskName),
     };
   }
+}
 
-  private specOf(taskName: string): TaskSettings | undefined {
-    return this.declared().specs.find((one) => one.taskName === taskName);
-  }
-
-  /** An amendment arrives before its definition. So a service that gains a volume may still have its data in the container. */
-  private mayMove(taskName: string): boolean {
-    const spec = this.movable.has(taskName) ? this.specOf(taskName) : undefined;
-    return spec?.updateStrategy === UpdateStrategy.START_FIRST && spec.volumes.length === 0;
-  }
-
-  private addressOf(taskName: string): FixedAddress | undefined {
-    const spec = this.specOf(taskName);
-    return spec?.fixedAddress ? { graceSec: spec.killGraceSec } : undefined;
-  }
-
-  private restartedAfter(taskName: string): string[] {
-    const follows = ({ links }: TaskSettings) =>
-      links.some((link) => link.taskName === taskName && link.restartAfter === true);
-    const { specs } = this.declared();
-    return specs.filter(follows).map((spec) => spec.taskName);
-  }
+/** The tasks after whose start a service restarts. */
+function followedBy({ links }: TaskSettings): string[] {
+  const names = links.filter((link) => link.restartAfter === true).map((link) => link.taskName);
+  return [...new Set(names)];
 }

@@ -6,7 +6,7 @@ import { ValidationError } from "../../../errors";
 import { sha256 } from "../../../contracts/hash";
 import { awaitedBy } from "../task-properties/task-link";
 import type { CompleteTask } from "../task-properties/task-rules";
-import { recordedSpec } from "./spec-record";
+import { hasLazyText, recordedSpec, withLazyTexts } from "./spec-record";
 
 /** Carries out `restartWith`. A task has the version of each one that it follows in its spec, which so changes with theirs. */
 export class FollowedTasks {
@@ -19,7 +19,10 @@ export class FollowedTasks {
    */
   public add(spec: TaskSpec, resource: NullResource): void {
     let hash: string | undefined;
-    this.declared.set(spec.name, () => (hash ??= hashOf(spec, resource)));
+    // cdktf resolves a stack before and after its aspects, which may change the result of a `Lazy`.
+    const version = () =>
+      hasLazyText(spec) ? hashOf(withLazyTexts(resource, spec), resource) : (hash ??= hashOf(spec, resource));
+    this.declared.set(spec.name, version);
   }
 
   /**

@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import type { CheckQuestion, CheckSpec } from "../../../contracts/task-spec";
 import { validateKind } from "../../../private/property-kinds";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps } from "../../../private/checked-props";
 import { validateTexts } from "./text-checks";
 import { invalid, validateKnownList, validateWholeNumber } from "../../../private/value-checks";
 
@@ -198,7 +198,7 @@ export class HealthCheck {
    */
   public _validate(scope: Construct): void {
     validateQuestion(scope, this.question);
-    refuseUnknownProperties(scope, "HealthCheckOptions", this.options, "healthCheck.");
+    checkedProps(scope, "HealthCheckOptions", this.options, "healthCheck.");
     for (const [property, { least }] of Object.entries(OPTIONS)) {
       const value = this.options[property as keyof typeof OPTIONS];
       if (value !== undefined) validateWholeNumber(scope, `healthCheck.${property}`, value, [least, 86400]);

@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import { EXACT_SECRETS } from "../../../contracts/terraform-names";
 import { validateKind } from "../../../private/property-kinds";
 import { stackVariable } from "../../../private/shared-children";
+import { terraformLiteral } from "../../../private/terraform-literal";
 import { invalid } from "../../../private/value-checks";
 
 /**
@@ -53,5 +54,6 @@ export function exactBase64(scope: Construct, value: string): string {
     sensitive: true,
     description: "Set by cdktf-mesos: the originals of secrets whose Unicode Terraform normalizes",
   });
-  return Token.asString(Fn.lookup(originals.value, Fn.base64encode(value), Fn.base64encode(value)));
+  const encoded = Fn.base64encode(terraformLiteral(value));
+  return Token.asString(Fn.lookup(originals.value, encoded, encoded));
 }

@@ -1,5 +1,5 @@
 import type { Construct } from "constructs";
-import { refuseUnknownProperties } from "../../../private/unknown-properties";
+import { checkedProps } from "../../../private/checked-props";
 import { validateForm, validateIdentifier, validateLiteral } from "../../../private/value-checks";
 
 /** Options for a secret that is stored in AWS. */
@@ -54,7 +54,7 @@ export function validateStoredSecret(
   property: string,
   { service, id, field, keyArn, ...others }: StoredSecret,
 ): void {
-  refuseUnknownProperties(scope, "StoredSecretOptions", others, `${property}.`);
+  checkedProps(scope, "StoredSecretOptions", others, `${property}.`);
   const [form, rule] = RULES[service];
   validateForm(scope, property, id, form, rule);
   const fieldRule = "printable ASCII without backslashes, known at synth";

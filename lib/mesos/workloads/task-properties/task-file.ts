@@ -21,7 +21,7 @@ export class TaskFile {
   /**
    * A file with this text, in UTF-8. Use `fromSecret` for a secret.
    *
-   * @param text may be a Terraform value, which the state then contains; put a text around one with `Fn.join`
+   * @param text may have Terraform values anywhere, which the state then contains
    */
   public static fromText(text: string, options: TaskFileOptions = {}): TaskFile {
     return new TaskFile({ text }, options);

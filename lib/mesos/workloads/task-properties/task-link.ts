@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { validateKnown } from "../../../private/value-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validatePort } from "./number-checks";
 import { PortProtocol } from "./published-port";
@@ -111,6 +112,7 @@ export function awaitedBy({
 export function validateLinkedPorts(scope: Construct, property: string, links: readonly TaskLink[]): void {
   for (const link of links) {
     const { taskName, port, protocol = PortProtocol.TCP, inOtherStack } = link;
+    validateKnown(scope, `${property}.taskName`, taskName);
     validatePort(scope, `${property}.port`, port);
     validateKind(scope, `${property}.inOtherStack`, inOtherStack, { kind: "flag" });
     if (![PortProtocol.TCP, PortProtocol.UDP].includes(protocol)) {

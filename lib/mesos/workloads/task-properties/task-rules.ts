@@ -21,6 +21,7 @@ import { validateSecrets } from "./task-secret";
 import { validateDataFolders, validateVolumes } from "./task-volume";
 import {
   validateImage,
+  validateKnownTexts,
   validateProgram,
   validateTaskName,
   validateTexts,
@@ -28,7 +29,7 @@ import {
   validateVariables,
 } from "./text-checks";
 import { UpdateStrategy } from "./update-strategy";
-import { validateFlag, validateKnown } from "../../../private/value-checks";
+import { validateFlag } from "../../../private/value-checks";
 
 /** Default time limit for the start of a task, in seconds. */
 export const DEFAULT_START_TIMEOUT_SEC = 600;
@@ -103,10 +104,7 @@ export const TASK_RULES = {
   volumes: { kind: "objects", check: validateVolumes, default: () => [] },
   keepImageVolumes: { kind: "flag", check: validateFlag },
   dataFolders: { kind: "object", check: validateDataFolders },
-  abandonedData: {
-    kind: "texts",
-    check: (scope, name, texts) => texts.forEach((one) => validateKnown(scope, name, one)),
-  },
+  abandonedData: { kind: "texts", check: validateKnownTexts },
   files: { kind: "object", check: validateFiles },
   tmpfs: { kind: "objects", check: validateTmpfs },
   sharedMemoryMiB: { kind: "number", check: validateMemorySize },
@@ -128,10 +126,10 @@ export const TASK_RULES = {
   },
   networks: { kind: "texts", check: validateNetworks },
   clusterAccess: { kind: "numbers", check: validateClusterAccess },
-  startAfterJobs: { kind: "texts", check: validateTexts },
-  startAfterTasks: { kind: "texts", check: validateTexts },
+  startAfterJobs: { kind: "texts", check: validateKnownTexts },
+  startAfterTasks: { kind: "texts", check: validateKnownTexts },
   dependsOn: { kind: "objects" },
-  restartWith: { kind: "texts", check: validateTexts },
+  restartWith: { kind: "texts", check: validateKnownTexts },
   rollBackOnChangedData: { kind: "flag", check: validateFlag, default: () => false },
   mayComplete: { kind: "flag", check: validateFlag },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },

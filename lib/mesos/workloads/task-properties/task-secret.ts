@@ -73,10 +73,11 @@ export class TaskSecret {
    *
    * @param path from the stack's folder, in which Terraform runs; only letters, digits and `_./-`
    * @param literal its text, if that is written in a Compose file
+   * @param digest a hash of its bytes
    * @internal
    */
-  public static _fromFile(path: string, literal?: string): TaskSecret {
-    return new TaskSecret(undefined, undefined, path, literal);
+  public static _fromFile(path: string, literal?: string, digest?: string): TaskSecret {
+    return new TaskSecret(undefined, undefined, path, literal, digest);
   }
 
   private constructor(
@@ -104,6 +105,12 @@ export class TaskSecret {
      * @internal
      */
     public readonly _literal?: string,
+    /**
+     * A fast hash of that file, which must stay out of the configuration.
+     *
+     * @internal
+     */
+    public readonly _digest?: string,
   ) {}
 }
 

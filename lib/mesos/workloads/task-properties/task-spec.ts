@@ -127,7 +127,10 @@ function validateRoleKind(scope: Construct, { role }: Pick<ContainerOptions, "ro
 }
 
 /** @throws ValidationError if a task has variables that would take the place of its role */
-function validateRoleUse(scope: Construct, { role, environment = {}, secrets = {} }: ContainerOptions): void {
+export function validateRoleUse(
+  scope: Construct,
+  { role, environment = {}, secrets = {} }: ContainerOptions,
+): void {
   const variables = { ...environment, ...secrets };
   if (role === undefined) return;
   // SDKs ignore an empty key, so a program can blank that of an image or a Compose file.

@@ -10,7 +10,7 @@ import { invalid, shown, validateCount, validateFlag } from "../../../private/va
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {
-  /** The volume, from `addVolume` of the task's cluster, or from `Volume.fromId`. */
+  /** A `Volume` on the task's cluster, or the result of its `addVolume` or of `Volume.fromId`. */
   readonly volume: IVolume;
   /**
    * Folder in the container, like `/var/lib/postgresql/data`. An empty volume gets the files that the image has there, with their owners
@@ -65,7 +65,7 @@ export function validateVolumes(scope: Construct, property: string, volumes: Tas
     if ((volume as Partial<IVolume> | undefined)?._place === undefined) {
       throw new ValidationError(
         scope,
-        `'${property}.volume' must be a result of addVolume, got something else; write each entry as { volume, path }`,
+        `'${property}.volume' must be a Volume or a result of addVolume, got something else; write each entry as { volume, path }`,
       );
     }
     validateMountPath(scope, `${property}.path`, path);

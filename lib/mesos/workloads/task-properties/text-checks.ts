@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { DOCKER_IMAGE, imageNameHint } from "../../../private/docker-image";
-import { invalid, shown, validateForm, validateLiteral } from "../../../private/value-checks";
+import { invalid, shown, validateForm, validateKnown, validateLiteral } from "../../../private/value-checks";
 
 /**
  * Longest text a task may have as an argument or variable, in bytes. Linux allows 128 KiB, which include the name of
@@ -89,6 +89,12 @@ export function validateTexts(scope: Construct, property: string, texts: readonl
         `which begin with ${JSON.stringify(long.slice(0, 40))}; put the text into a file in the image`,
     );
   }
+}
+
+/** The same for names that the synth must compare. */
+export function validateKnownTexts(scope: Construct, property: string, texts: readonly string[]): void {
+  for (const text of texts) validateKnown(scope, property, text);
+  validateTexts(scope, property, texts);
 }
 
 function nameOf(value: unknown): string {

@@ -1,20 +1,10 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import type { Machine } from "../../../machine/machine";
 import { sha256 } from "../../../contracts/hash";
 import { validateKinds } from "../../../private/property-kinds";
-import type { MesosHost } from "../../ssh/mesos-host";
-import type { VolumeProps } from "./volume";
+import type { HostVolumeProps, VolumeProps } from "./volume";
+import type { CloudAgent } from "./volume-agent";
 import { shown, validateWholeNumber } from "../../../private/value-checks";
-
-/** An agent on AWS that Terraform knows, so it can hold volumes. */
-export interface CloudAgent {
-  readonly group?: string;
-  /** Whether it is a master that runs tasks. */
-  readonly isMaster?: boolean;
-  readonly machine: Machine;
-  readonly host: MesosHost;
-}
 
 /** A volume on AWS, with defaults applied. */
 export interface CloudVolumePlan {
@@ -38,13 +28,13 @@ const MOST_DISKS = 20;
 /**
  * Checks a volume, and applies its defaults.
  *
- * @param others the volumes that the cluster has so far, by name
+ * @param others the volumes that the cluster has so far in all stacks of the program, by name
  */
 export function planCloudVolume(
   scope: Construct,
   name: string,
   props: VolumeProps,
-  agents: readonly CloudAgent[],
+  { agents, isImported }: { readonly agents: readonly CloudAgent[]; readonly isImported: boolean },
   others: ReadonlyMap<string, CloudVolumePlan>,
 ): CloudVolumePlan {
   const optional = {
@@ -57,15 +47,18 @@ export function planCloudVolume(
   validateKinds(scope, props, { required: {}, optional });
   const refuse = (property: string, rule: string) =>
     new ValidationError(scope, `'${property}' of the volume "${name}" must ${rule}`);
-  if ("host" in props) throw refuse("host", "be left out on AWS, got one; choose the agent with 'agent'");
+  if ((props as HostVolumeProps).host !== undefined)
+    throw refuse("host", "be left out on AWS, got one; choose the agent with 'agent'");
   const agent = masterOf(scope, props, agents, refuse) ?? agentOf(scope, props, agents, refuse);
   const { sizeGiB, deviceName = deviceNameOf(name) } = props;
   if (sizeGiB === undefined) {
-    validateFolder(props, agent, refuse);
+    validateFolder(props, agent, isImported, refuse);
     return { agent };
   }
   validateWholeNumber(scope, "sizeGiB", sizeGiB, [1, 16384]);
-  const beside = [...others].filter(([, other]) => other.agent === agent && other.disk !== undefined);
+  const beside = [...others].filter(
+    ([, other]) => other.agent.name === agent.name && other.disk !== undefined,
+  );
   if (beside.length >= MOST_DISKS) {
     throw refuse("agent", `have at most ${MOST_DISKS} disks, got one more; choose another agent`);
   }
@@ -82,7 +75,7 @@ function masterOf(
   agents: readonly CloudAgent[],
   refuse: Refuse,
 ): CloudAgent | undefined {
-  const masters = agents.filter(({ isMaster }) => isMaster);
+  const masters = agents.filter((one) => one.master !== undefined);
   const namesAgent = agent !== undefined || agentGroup !== undefined;
   if (master === undefined) return namesAgent ? undefined : masters[0];
   validateWholeNumber(scope, "master", master, [1, 5]);
@@ -104,7 +97,7 @@ function agentOf(
   refuse: Refuse,
 ): CloudAgent {
   validateWholeNumber(scope, "agent", agent, [1, 1000]);
-  const members = agents.filter(({ group, isMaster }) => group === agentGroup && !isMaster);
+  const members = agents.filter(({ group, master }) => group === agentGroup && master === undefined);
   if (members.length === 0 && agentGroup === undefined) {
     throw refuse(
       "agent",
@@ -125,9 +118,20 @@ function agentOf(
   );
 }
 
-function validateFolder(props: VolumeProps, { machine }: CloudAgent, refuse: Refuse): void {
+function validateFolder(
+  props: VolumeProps,
+  { isSpot }: CloudAgent,
+  isImported: boolean,
+  refuse: Refuse,
+): void {
   const folder = "without it, the volume is a folder on its agent's own disk";
-  if (machine.declared.spot === true) {
+  if (isImported) {
+    throw refuse(
+      "sizeGiB",
+      `be given outside the cluster's stack, got nothing; ${folder}, which that stack would delete with the machine`,
+    );
+  }
+  if (isSpot === true) {
     throw refuse(
       "sizeGiB",
       `be given on a spot instance, got nothing; ${folder}, which AWS may take at any time`,

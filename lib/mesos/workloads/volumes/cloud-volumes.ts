@@ -3,9 +3,11 @@ import type { Construct } from "constructs";
 import { VOLUME_SOURCES } from "../../../contracts/terraform-names";
 import { keepValue } from "../../../private/kept-value";
 import { TerraformData } from "../../../private/terraform-data";
-import { type CloudAgent, type CloudVolumePlan, planCloudVolume } from "./cloud-volume-plan";
+import { instanceIdOf } from "../../ssh/mesos-host";
+import { type CloudVolumePlan, planCloudVolume } from "./cloud-volume-plan";
 import { Disk } from "./disk";
 import { type IVolume, PlacedVolume, type VolumeProps } from "./volume";
+import type { CloudAgent } from "./volume-agent";
 import type { VolumeHost } from "./volume-host";
 import {
   firstData,
@@ -16,12 +18,6 @@ import {
 } from "./volumes";
 import { stackVariable } from "../../../private/shared-children";
 import { INSTEAD } from "../../../contracts/condition-marks";
-
-/** Properties for `CloudVolumes`. */
-export interface CloudVolumesProps extends VolumesProps {
-  /** The agents that Terraform knows, to which groups may still be added. */
-  readonly agents: readonly CloudAgent[];
-}
 
 /** The time of the plan, which a new resource records. It shows whether this plan creates the resource, before its id is known. */
 const NOW = "plantimestamp()";
@@ -36,27 +32,36 @@ export class CloudVolumes extends Volumes {
   constructor(
     cluster: Construct,
     id: string,
-    private readonly props: CloudVolumesProps,
+    private readonly props: VolumesProps,
+    private readonly holders: readonly CloudAgent[],
   ) {
-    super(cluster, id, props, { isOnAws: true });
+    super(
+      cluster,
+      id,
+      props,
+      { identity: props.home ?? cluster, isOnAws: true, all: holders },
+      { isOnAws: true },
+    );
     this.removal.addOverride("triggers_replace", "${each.value.mount}");
   }
 
   protected get defaultHost(): string | undefined {
-    const { agents } = this.props;
-    return (agents.find(({ isMaster }) => isMaster) ?? agents.find(({ group }) => group === undefined))
-      ?.machine.declared.part;
+    const { holders } = this;
+    return (
+      holders.find(({ master }) => master !== undefined) ?? holders.find(({ group }) => group === undefined)
+    )?.name;
   }
 
   /** @throws ValidationError naming the property, the value and the fix */
   public add(name: string, props: VolumeProps & OwnVolumeOptions): IVolume {
-    const { cluster, plans } = this;
+    const { cluster, plans, isImported } = this;
     this.validate(name, props);
-    const plan = planCloudVolume(cluster, name, props, this.props.agents, plans);
+    const others = new Map([this, ...this.inOtherStacks].flatMap((one) => [...one.plans]));
+    const plan = planCloudVolume(cluster, name, props, { agents: this.holders, isImported }, others);
     plans.set(name, plan);
     const { machine, host, group: agentGroup } = plan.agent;
-    const agent = this.agent(machine.declared.part, host);
-    const place = { cluster, host: machine.declared.part, agentGroup, agent, offered: agent.offered };
+    const agent = this.agent(plan.agent);
+    const place = { cluster, host: plan.agent.name, agentGroup, agent, offered: agent.offered };
     const volume = new PlacedVolume(this, name, this.props.clusterName, place);
     const description =
       "Set by cdktf-mesos renew, replace and restore, for the volumes whose data they take care of";
@@ -66,21 +71,21 @@ export class CloudVolumes extends Volumes {
       disk === undefined
         ? this.addFolder(volume, agent, plan.agent, props)
         : this.addDisk(volume, agent, plan.agent, { ...props, ...disk });
-    this.register({ ...own, volume, machine: host, facts: { machine: machine.name, ...own.facts } });
+    this.register({ ...own, volume, options: props, machine: host, facts: { machine, ...own.facts } });
     return volume;
   }
 
-  private addFolder(volume: IVolume, agent: VolumeHost, { machine }: CloudAgent, props: VolumeProps): Own {
+  private addFolder(volume: IVolume, agent: VolumeHost, holder: CloudAgent, props: VolumeProps): Own {
     const record = this.createRecord(volume, agent, {
       kind: "a folder",
-      carrier: machine.instance.id,
+      carrier: instanceIdOf(holder.host),
       command: `create ${volume._place.folder} ${firstData(props)}`,
       checks: [],
       loss:
-        `this deploy would replace ${machine.name}, or that machine is gone. The volume is a folder on its disk. ` +
+        `this deploy would replace ${holder.machine}, or that machine is gone. The volume is a folder on its disk. ` +
         "This command replaces the machine, and copies the folder if it still can:\n" +
         // Terraform wraps lines that are not indented.
-        `  npx cdktf-mesos replace ${machine.declared.part}`,
+        `  npx cdktf-mesos replace ${holder.name}`,
     });
     agent.add(volume);
     return { record, fate: "delete", kept: "", mount: "" };
@@ -89,14 +94,14 @@ export class CloudVolumes extends Volumes {
   private addDisk(
     volume: IVolume,
     agent: VolumeHost,
-    { machine }: CloudAgent,
+    holder: CloudAgent,
     props: VolumeProps & NonNullable<CloudVolumePlan["disk"]>,
   ): Own {
     const { volumeName } = volume;
     const disk = new Disk(volume, "Disk", {
       ...props,
       volumeName,
-      machine,
+      holder: this.isImported ? { ...holder, subnetId: undefined } : holder,
       clusterName: this.props.clusterName,
       restored: `lookup(var.${VOLUME_SOURCES}, ${this.keyOf(volume)}, "")`,
       dependsOn: [this.report],
@@ -121,7 +126,7 @@ export class CloudVolumes extends Volumes {
     const isKept = props.deleteOnRemoval !== true;
     guardDestroy(volume, record, isKept);
     const facts = { disk: { id, region, address: `aws_ebs_volume.${friendlyUniqueId}`, kept: isKept } };
-    return { record, fate: "keep", kept: disk.kept, mount: disk.attachment.id, facts };
+    return { record, fate: isKept ? "keep" : "discard", kept: disk.kept, mount: disk.attachment.id, facts };
   }
 
   /** Creates the resource that creates a volume on its agent, once, and stops later plans that would lose its data. */
@@ -159,7 +164,7 @@ export class CloudVolumes extends Volumes {
 }
 
 /** The parts of a volume in which disks and folders differ. */
-type Own = Omit<RegisteredVolume, "volume" | "machine">;
+type Own = Omit<RegisteredVolume, "volume" | "options" | "machine">;
 
 interface RecordProps {
   readonly kind: string;

@@ -8,10 +8,11 @@ import { VolumeAttachment } from "@cdktf/provider-aws/lib/volume-attachment";
 import { type ITerraformDependable, type Postcondition, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { CLUSTER_TAG, VOLUME_TAG } from "../../../contracts/aws-tags";
-import type { Machine } from "../../../machine/machine";
 import { profileOption } from "../../../private/aws-provider";
 import { tags } from "../../../private/tags";
 import { TerraformData } from "../../../private/terraform-data";
+import { instanceIdOf } from "../../ssh/mesos-host";
+import type { CloudAgent } from "./volume-agent";
 import type { OwnVolumeOptions } from "./volumes";
 
 /** Properties for `Disk`. */
@@ -20,7 +21,7 @@ export interface DiskProps extends OwnVolumeOptions {
   readonly volumeName: string;
   readonly sizeGiB: number;
   readonly deviceName: string;
-  readonly machine: Machine;
+  readonly holder: CloudAgent;
   /** Expression for the id of a snapshot from which `cdktf-mesos restore` makes the disk again; otherwise it is empty. */
   readonly restored: string;
   /** Resources that are destroyed after the disk. */
@@ -42,7 +43,7 @@ export class Disk extends Construct {
     private readonly props: DiskProps,
   ) {
     super(scope, id);
-    const { clusterName, volumeName, machine } = props;
+    const { clusterName, volumeName, holder } = props;
     const filter = [
       { name: `tag:${CLUSTER_TAG}`, values: [clusterName] },
       { name: `tag:${VOLUME_TAG}`, values: [volumeName] },
@@ -57,7 +58,7 @@ export class Disk extends Construct {
     this.volume = this.createVolume();
     this.attachment = new VolumeAttachment(this, "Attachment", {
       deviceName: props.deviceName,
-      instanceId: machine.instance.id,
+      instanceId: instanceIdOf(holder.host),
       volumeId: this.volume.id,
       // The agent has unmounted it by then. One that hangs would never let go of it.
       forceDetach: true,
@@ -83,7 +84,7 @@ export class Disk extends Construct {
    * @param isNew expression that is true if this plan adds the volume
    */
   public checks(isNew: string): Postcondition[] {
-    const { sizeGiB, machine } = this.props;
+    const { sizeGiB, holder } = this.props;
     const [liveSize, zone] = [this.liveSize(), this.declaredZone()];
     const liveZone = `aws_ebs_volume.${this.volume.friendlyUniqueId}.availability_zone`;
     return [
@@ -96,23 +97,23 @@ export class Disk extends Construct {
       ),
       this.check(
         `${zone} == ${liveZone}`,
-        `its disk is in \${${liveZone}}, but its agent ${machine.name} would now be made in \${${zone}}. Undo the change of the ` +
+        `its disk is in \${${liveZone}}, but its agent ${holder.machine} would now be made in \${${zone}}. Undo the change of the ` +
           "subnets. Or give the volume an agent in the new zone, and run: npx cdktf-mesos move-volume",
       ),
     ];
   }
 
   private createVolume(): EbsVolume {
-    const { clusterName, volumeName, sizeGiB, machine, restored, useKeptData, useAnyData, deleteOnRemoval } =
+    const { clusterName, volumeName, sizeGiB, holder, restored, useKeptData, useAnyData, deleteOnRemoval } =
       this.props;
     const given = this.readSnapshot("Restored", restored);
     const kept = useKeptData === true || useAnyData === true ? `${this.snapshotIds}[0], ` : "";
     return new EbsVolume(this, "Resource", {
-      availabilityZone: machine.instance.availabilityZone,
+      availabilityZone: holder.zone,
       size: sizeGiB,
       type: "gp3",
       encrypted: true,
-      kmsKeyId: machine.declared.volumeKeyArn,
+      kmsKeyId: holder.keyArn,
       snapshotId: `\${try(${given}[0].id, ${kept}null)}`,
       finalSnapshot: deleteOnRemoval !== true,
       tags: { ...tags(clusterName, `volume-${volumeName}`), [VOLUME_TAG]: volumeName },
@@ -136,7 +137,8 @@ export class Disk extends Construct {
       "'useKeptData' is true, but this region has no snapshot of a volume with this name and cluster. For an empty volume, remove it.";
     const found =
       `an earlier volume of this name has left data, last in the snapshot \${try(${ids}[0], "")}. ` +
-      "To use it, set 'useKeptData' of the volume to true. For an empty volume, set 'startEmpty'.";
+      "To use it, set 'useKeptData' of the volume to true. For an empty volume, set 'startEmpty'. " +
+      "For a ComposeApplication, declare a Volume of this name and size with that property, and pass it as 'volume'.";
     if (useKeptData !== true && useAnyData !== true)
       return [this.check(`!(${isNew}) || length(${ids}) == 0`, found)];
     const newest = this.readSnapshot("Newest", `try(${ids}[0], "")`);
@@ -152,7 +154,8 @@ export class Disk extends Construct {
     const ids = `terraform_data.${this.earlier.friendlyUniqueId}.input`;
     const found =
       `this volume is not in the Terraform state, but its disk \${${ids}} still exists. Deploy where the state is. If that is lost, make a ` +
-      "snapshot of the disk with the same tags, delete the disk, and set 'useKeptData' of the volume. For an empty volume, set 'startEmpty'.";
+      "snapshot of the disk with the same tags, delete the disk, and set 'useKeptData' of the volume. For an empty volume, set 'startEmpty'. " +
+      "If you are moving the volume here from another stack, set 'useKeptData', and deploy that stack first.";
     return [this.check(`!(${isNew}) || ${ids} == ""`, found)];
   }
 
@@ -184,8 +187,9 @@ export class Disk extends Construct {
 
   /** Expression for the zone of the agent's next machine. */
   private declaredZone(): string {
-    const { subnetId, interfaceSubnetId } = this.props.machine.declared.attachment;
-    const id = this.readInPlan("SubnetId", (subnetId ?? interfaceSubnetId) as string);
+    const { subnetId, zone } = this.props.holder;
+    if (subnetId === undefined) return `local.${new TerraformLocal(this, "Zone", zone).friendlyUniqueId}`;
+    const id = this.readInPlan("SubnetId", subnetId);
     return `data.aws_subnet.${new DataAwsSubnet(this, "Subnet", { id }).friendlyUniqueId}.availability_zone`;
   }
 

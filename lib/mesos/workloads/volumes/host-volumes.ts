@@ -4,47 +4,56 @@ import { ValidationError } from "../../../errors";
 import { keepValue } from "../../../private/kept-value";
 import { validateKind } from "../../../private/property-kinds";
 import { TerraformData } from "../../../private/terraform-data";
-import { instanceIdOf, type MesosHost, nameOf } from "../../ssh/mesos-host";
+import { instanceIdOf } from "../../ssh/mesos-host";
 import { type HostVolumeProps, type IVolume, PlacedVolume } from "./volume";
+import type { VolumeAgent } from "./volume-agent";
 import { firstData, type OwnVolumeOptions, Volumes, type VolumesProps } from "./volumes";
 import { INSTEAD } from "../../../contracts/condition-marks";
-
-/** Properties for `HostVolumes`. */
-export interface HostVolumesProps extends VolumesProps {
-  readonly agents: readonly MesosHost[];
-}
 
 /** The volumes of a cluster on hosts of your own: folders on its agents. */
 export class HostVolumes extends Volumes {
   constructor(
     cluster: Construct,
     id: string,
-    private readonly props: HostVolumesProps,
+    private readonly props: VolumesProps,
+    private readonly holders: readonly VolumeAgent[],
   ) {
-    super(cluster, id, props, {
-      owner: '${try(self.output.owner, "")}',
-    });
+    super(
+      cluster,
+      id,
+      props,
+      { identity: props.home ?? cluster, isOnAws: false, all: holders },
+      {
+        owner: '${try(self.output.owner, "")}',
+      },
+    );
     this.removal.addOverride("input.owner", "${each.value.owner}");
   }
 
   protected get defaultHost(): string | undefined {
-    const [name] = this.props.agents.map(nameOf);
+    const name = this.holders[0]?.name;
     return Token.isUnresolved(name) ? undefined : name;
   }
 
   /** @throws ValidationError when the name is not valid or is taken, or the host is no agent */
   public add(name: string, props: HostVolumeProps & OwnVolumeOptions): IVolume {
     this.validate(name, props);
-    const machine = this.machineOf(name, props.host);
-    const [host, instanceId] = [nameOf(machine), instanceIdOf(machine)];
-    const agent = this.agent(host, machine);
+    const holder = this.holderOf(name, props.host);
+    const { name: host, host: machine } = holder;
+    const [agent, instanceId] = [this.agent(holder), instanceIdOf(machine)];
     const place = { cluster: this.cluster, host, instanceId, agent, offered: agent.offered };
     const volume = new PlacedVolume(this, name, this.props.clusterName, place);
-    const { folder } = volume._place;
+    const { folder, resource } = volume._place;
+    const data = firstData(props);
+    // A volume may also come back to the cluster's own stack, and name another host than that of its data.
+    const checksName = this.isImported || data === "empty";
 
     const record = new TerraformData(volume, "Record", {
       dependsOn: [agent.scripts],
-      provisioners: agent.createFolder(`${folder} ${firstData(props)} \${self.id}`),
+      provisioners: agent.runAll([
+        ...(checksName ? [`check-name ${resource} ${folder} ${data}`] : []),
+        `create ${folder} ${data} \${self.id}`,
+      ]),
     });
     keepValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
     agent.add(volume);
@@ -53,6 +62,7 @@ export class HostVolumes extends Volumes {
     const owner = record.getStringAttribute("id");
     this.register({
       volume,
+      options: props,
       machine,
       record,
       owner,
@@ -62,7 +72,7 @@ export class HostVolumes extends Volumes {
     return volume;
   }
 
-  private machineOf(name: string, host: string | undefined): MesosHost {
+  private holderOf(name: string, host: string | undefined): VolumeAgent {
     const { cluster } = this;
     validateKind(cluster, "host", host, { kind: "text" });
     if (Token.isUnresolved(host)) {
@@ -71,10 +81,10 @@ export class HostVolumes extends Volumes {
         `'host' of the volume "${name}" must be known at synth, got a token`,
       );
     }
-    const { agents } = this.props;
-    const machine = agents.find((agent) => host === undefined || nameOf(agent) === host);
-    if (machine !== undefined) return machine;
-    const named = agents.filter((agent) => agent.host === host).map((agent) => JSON.stringify(nameOf(agent)));
+    const { holders } = this;
+    const holder = holders.find((one) => host === undefined || one.name === host);
+    if (holder !== undefined) return holder;
+    const named = holders.filter((one) => one.host.host === host).map((one) => JSON.stringify(one.name));
     const fix =
       named.length > 0
         ? `an agent with a name is known by that: ${named.join(" or ")}`

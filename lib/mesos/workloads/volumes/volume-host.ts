@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { dependable, type ITerraformDependable, Lazy, type TerraformAsset } from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, type Precondition, type TerraformAsset } from "cdktf";
 import { Construct } from "constructs";
 import { BACKUP_RESOURCE } from "../../../contracts/backup-job";
 import { bundledLibrary } from "../../../machine/programs";
@@ -14,6 +14,8 @@ import { childOf } from "../../../private/shared-children";
 export interface VolumeHostProps {
   readonly machine: MesosHost;
   readonly ssh: ResolvedSshAccess;
+  /** Stops a plan if the machine is not deployed. */
+  readonly check?: Precondition;
   /** Whether the machine may be replaced by one without the folders of its volumes. */
   readonly isOnAws: boolean;
   /** Resources that exist once the host is an agent. */
@@ -56,7 +58,7 @@ export class VolumeHost extends Construct {
     private readonly props: VolumeHostProps,
   ) {
     super(scope, id);
-    const { machine, ssh, ready, removal, isOnAws } = props;
+    const { machine, ssh, ready, removal, isOnAws, check } = props;
     const files = sharedFiles(scope, "Files", "agent");
     const instance = { instance_id: machine.instanceId ?? machine.host, files: files.assetHash };
     const volumes = Lazy.stringValue({ produce: () => [...this.volumes].sort().join(" ") });
@@ -64,6 +66,7 @@ export class VolumeHost extends Construct {
     this.scripts = new NullResource(this, "Scripts", {
       triggers: instance,
       dependsOn: [...ready],
+      lifecycle: check && { precondition: [check] },
       provisioners: onNode(this, ssh, machine, [
         uploadDirectory(files.path, UPLOAD, {
           after: [`sudo bash ${UPLOAD}/bin/volumes install`, `rm -r ${UPLOAD}`],
@@ -142,9 +145,9 @@ export class VolumeHost extends Construct {
     return onNode(this, ssh, machine, [remote(`sudo ${VolumeHost.ROOT}/bin/volumes ${args}`)]);
   }
 
-  /** Provisioners that create the folder of a volume. */
-  public createFolder(args: string): ReturnType<typeof onNode> {
-    const after = [`sudo ${VolumeHost.ROOT}/bin/volumes create ${args}`];
+  /** Provisioners that run it once for each line of arguments, in one `SharedStep`. */
+  public runAll(lines: readonly string[]): ReturnType<typeof onNode> {
+    const after = lines.map((args) => `sudo ${VolumeHost.ROOT}/bin/volumes ${args}`);
     return onNode(this, this.ssh, this.machine, [{ type: "shared", after }]);
   }
 }

@@ -2,7 +2,7 @@ import type { ITerraformDependable } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import type { VolumeHost } from "./volume-host";
 
-/** Storage whose data outlives the task that uses it. `addVolume` of a cluster creates one. */
+/** Storage whose data outlives the task that uses it: a `Volume`, or the result of `addVolume` of a cluster. */
 export interface IVolume extends IConstruct {
   /** Name of the volume. */
   readonly volumeName: string;

@@ -1,20 +1,24 @@
-import { dependable, type ITerraformDependable, Lazy, TerraformOutput } from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import type { VolumeOutput } from "../../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
+import { childOf } from "../../../private/shared-children";
 import { TerraformData } from "../../../private/terraform-data";
+import { terraformLiteral } from "../../../private/terraform-literal";
 import { withMetadata } from "../../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
 import type { VolumeRelease } from "../../../contracts/deploy-steps";
-import type { IVolume, VolumeOptions, VolumePlace } from "./volume";
+import type { HostVolumeProps, IVolume, VolumeOptions, VolumePlace, VolumeProps } from "./volume";
+import type { VolumeAgent, VolumeAgents } from "./volume-agent";
 import { VolumeHost } from "./volume-host";
 import { shown } from "../../../private/value-checks";
+import { addInternalOutput } from "../../../private/internal-output";
 
 /** Name of the volume in which tasks keep the data of their images' `VOLUME`. */
 export const IMAGE_VOLUMES = "image-volumes";
@@ -34,16 +38,19 @@ export interface VolumesProps extends ClusterBasics {
   readonly first: TerraformData;
   /** Resources that exist once the machines are a cluster. */
   readonly ready: readonly ITerraformDependable[];
+  /** The `identity` of the cluster, if another stack creates it. */
+  readonly home?: unknown;
 }
 
 /** A volume, with what its removal and the command `cdktf-mesos` need to know. */
 export interface RegisteredVolume {
   readonly volume: IVolume;
+  readonly options: VolumeOptions;
   readonly machine: MesosHost;
   /** Exists once the volume was created on its agent. */
   readonly record: TerraformData;
-  /** Whether its folder is deleted with it. */
-  readonly fate: "keep" | "delete";
+  /** Its removal keeps the data, deletes a folder (`delete`), or deletes a disk without a last snapshot (`discard`). */
+  readonly fate: "keep" | "delete" | "discard";
   /** Lines that report what its removal has kept, and how to delete that; empty if nothing is kept. */
   readonly kept: string;
   /** A changed value releases the volume from its agent. */
@@ -54,16 +61,25 @@ export interface RegisteredVolume {
   readonly facts?: Pick<VolumeOutput, "machine" | "disk">;
 }
 
+/** Those of all stacks, by the root of their program. */
+const IN_PROGRAM = new WeakMap<IConstruct, Volumes[]>();
+
 /**
- * The volumes of a cluster, on AWS or not.
+ * The volumes that one stack declares on a cluster, on AWS or not.
  *
  * Its two resources have a key for each volume. They exist even if there are none, because Terraform runs no provisioner of a block that
  * has left the configuration.
  */
 export abstract class Volumes extends Construct {
-  /** The volumes of a cluster; none if it is imported. */
+  /** The volumes of a cluster; none if its agents are unknown, as with `MesosCluster.fromAttributes`. */
   public static of(cluster: IConstruct): Volumes | undefined {
     return cluster.node.children.find((child) => child instanceof Volumes);
+  }
+
+  /** The same, but none for any imported cluster. Only the stack that creates a cluster adds the volumes that have fixed names. */
+  public static ofCreated(cluster: IConstruct): Volumes | undefined {
+    const volumes = Volumes.of(cluster);
+    return volumes?.isImported ? undefined : volumes;
   }
 
   /** Releases a volume that leaves the code or is destroyed, and deletes a folder that may go. */
@@ -77,9 +93,12 @@ export abstract class Volumes extends Construct {
     protected readonly cluster: Construct,
     id: string,
     private readonly common: VolumesProps,
+    public readonly agents: VolumeAgents,
     private readonly place: Pick<VolumeRelease, "owner" | "isOnAws">,
   ) {
     super(cluster, id);
+    const { root } = this.node;
+    IN_PROGRAM.set(root, [...(IN_PROGRAM.get(root) ?? []), this]);
     this.removal = this.createRemoval();
     this.report = new TerraformData(this, "Kept", {
       input: "${each.value}",
@@ -95,11 +114,27 @@ export abstract class Volumes extends Construct {
     this.forEachVolume(this.report, ({ kept }) => kept);
   }
 
+  /** Whether another stack creates the cluster. */
+  public get isImported(): boolean {
+    return this.common.home !== undefined;
+  }
+
+  /** Whether the stack has no volume so far. */
+  public get isEmpty(): boolean {
+    return this.volumes.length === 0;
+  }
+
+  /** The volumes that the program's other stacks have on the same cluster. */
+  protected get inOtherStacks(): this[] {
+    const all = IN_PROGRAM.get(this.node.root) as this[];
+    return all.filter((one) => one !== this && one.agents.identity === this.agents.identity);
+  }
+
   /** The agent of a volume that names none; `undefined` if the cluster has no such agent. */
   protected abstract get defaultHost(): string | undefined;
 
   /** @throws ValidationError naming the property, the value and the fix */
-  public abstract add(name: string, options: OwnVolumeOptions & { readonly sizeGiB?: number }): IVolume;
+  public abstract add(name: string, options: OwnVolumeOptions & VolumeProps & HostVolumeProps): IVolume;
 
   /** The place that `imageVolumes` has or would get. */
   public get placeOfImageVolumes(): Pick<VolumePlace, "host" | "agentGroup"> | undefined {
@@ -129,6 +164,14 @@ export abstract class Volumes extends Construct {
         `'volumeName' must be unique on the cluster, got "${name}" again${fix}`,
       );
     }
+    const other = this.inOtherStacks.find((one) => one.find(name) !== undefined);
+    if (other !== undefined) {
+      throw new ValidationError(
+        cluster,
+        `'volumeName' must be unique on the cluster, got "${name}", which ${other.cluster.node.path} has too; ` +
+          "choose another name, or declare the volume in one stack, and use Volume.fromId in the other",
+      );
+    }
     for (const flag of ["deleteOnRemoval", "useKeptData", "startEmpty"] as const) {
       const value: unknown = options[flag] ?? false;
       if (typeof value === "boolean") continue;
@@ -146,11 +189,9 @@ export abstract class Volumes extends Construct {
   }
 
   /** The construct of an agent with volumes. The first call for an agent creates it. */
-  protected agent(name: string, machine: MesosHost): VolumeHost {
-    const id = `Host-${name}`;
-    const found = this.node.tryFindChild(id) as VolumeHost | undefined;
-    const isOnAws = this.place.isOnAws === true;
-    return found ?? new VolumeHost(this, id, { ...this.common, machine, isOnAws, removal: this.removal });
+  protected agent({ name, host: machine, check }: VolumeAgent): VolumeHost {
+    const props = { ...this.common, machine, check, isOnAws: this.agents.isOnAws, removal: this.removal };
+    return childOf(this, `Host-${name}`, (id) => new VolumeHost(this, id, props));
   }
 
   /** Lists a volume in the output, and registers it for removal with its resources. */
@@ -166,9 +207,11 @@ export abstract class Volumes extends Construct {
 
   private createRemoval(): TerraformData {
     const { ssh, ready, forget } = this.common;
-    // A destroy keeps these also if no deploy has recorded that.
-    const kept = () =>
-      this.volumes.filter(({ fate }) => fate === "keep").map(({ volume }) => volume.volumeName);
+    // A destroy keeps these also if no deploy has recorded that. One that has moved to another stack keeps its folder too.
+    const kept = () => [
+      ...this.volumes.filter(({ fate }) => fate === "keep").map(({ volume }) => volume.volumeName),
+      ...(this.agents.isOnAws ? [] : (this.successors() ?? []).map(({ name }) => name)),
+    ];
     const release = {
       ...this.place,
       access: storedAccess(this, ssh),
@@ -182,7 +225,13 @@ export abstract class Volumes extends Construct {
       forget,
       hosts: "${each.value.machine}",
       root: VolumeHost.ROOT,
-      steps: [localStep(this, "release-volume", () => ({ ...release, kept: kept() }))],
+      steps: [
+        localStep(this, "release-volume", () => ({
+          ...release,
+          kept: kept(),
+          successors: this.successors(),
+        })),
+      ],
       own: { resource: "${each.value.resource}", folder: "${each.value.folder}", fate: "${each.value.fate}" },
       dependsOn: ready,
     });
@@ -199,20 +248,41 @@ export abstract class Volumes extends Construct {
     return removal;
   }
 
+  /** The volumes of the other stacks that do not ask to start empty. If one of them leaves this stack, it has moved. */
+  private successors(): VolumeRelease["successors"] {
+    const all = this.inOtherStacks.flatMap((other) =>
+      other.volumes
+        .filter(({ options }) => options.startEmpty !== true)
+        .map(({ volume, options }) => ({
+          name: volume.volumeName,
+          stack: other.stackName,
+          usesKeptData: options.useKeptData === true,
+        })),
+    );
+    return all.length === 0 ? undefined : all;
+  }
+
+  private get stackName(): string {
+    return terraformLiteral(TerraformStack.of(this).node.id);
+  }
+
   private forEachVolume(resource: TerraformData, value: (volume: RegisteredVolume) => unknown): void {
     const produce = () => Object.fromEntries(this.volumes.map((one) => [one.volume.volumeName, value(one)]));
     resource.addOverride("for_each", Lazy.anyValue({ produce }));
   }
 
   private createOutput(): void {
+    const stack = this.isImported ? this.stackName : undefined;
     const entry = ({ volume, machine, record, facts }: RegisteredVolume): [string, VolumeOutput] => [
       volume.volumeName,
-      { id: record.getStringAttribute("id"), agent: volume._place.host, host: machine.host, ...facts },
+      { id: record.getStringAttribute("id"), agent: volume._place.host, host: machine.host, stack, ...facts },
     ];
-    new TerraformOutput(this, "Output", {
-      description: "Volumes of the cluster, for the command cdktf-mesos",
-      value: Lazy.anyValue({ produce: () => Object.fromEntries(this.volumes.map(entry)) }),
-    }).overrideLogicalId(`${VOLUMES_OUTPUT}${this.common.clusterName}`);
+    addInternalOutput(
+      this,
+      `${VOLUMES_OUTPUT}${this.common.clusterName}`,
+      "Volumes of the cluster, for the command cdktf-mesos",
+      () => Object.fromEntries(this.volumes.map(entry)),
+    );
   }
 }
 

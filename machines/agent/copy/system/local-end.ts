@@ -2,7 +2,7 @@
 import { pipeline, Readable, type Writable } from "stream";
 import { createGunzip } from "zlib";
 import { loaderCommand } from "../../uploads/request";
-import { IDLE_MS, Input } from "../../uploads/system/input";
+import { BrokenInput, IDLE_MS, Input } from "../../uploads/system/input";
 import type { Done, Entry, Flags, Pieces, Ready, Request, Source, Warn } from "../messages";
 import { bytesOf, moved, quoted, resolved } from "../paths";
 import { DAMAGED, readTar, writeTar } from "../tar";
@@ -41,8 +41,6 @@ export interface Context {
   keeping?(host: string, path: string): void;
 }
 
-const BROKEN = "the connection to the agent broke off";
-
 /** Time in which an agent can clean up or report its error, in milliseconds. */
 const PARTING_MS = 5_000;
 
@@ -65,7 +63,7 @@ export async function copyFromAgent(remote: Remote, to: string | Writable, conte
       for await (const chunk of writeTar(pieces, source.name)) await written(to, chunk);
     }
   } catch (error) {
-    throw (error as Error).message === BROKEN ? await session.explain(error) : error;
+    throw error instanceof BrokenInput ? await session.explain(error) : error;
   } finally {
     session.connection.kill();
     staging?.discard();
@@ -124,7 +122,7 @@ class Session {
   constructor({ host, place, path }: Remote, { program, flags, warn, connect }: Context, source?: Source) {
     this.host = host;
     this.connection = connect(host, loaderCommand(program.length, "cp serve"));
-    this.input = new Input(this.connection.output, BROKEN);
+    this.input = new Input(this.connection.output, "the connection to the agent broke off");
     this.wire = new Wire(this.input, this.connection.input, warn);
     this.connection.input.write(program);
     // A failure shows when the answer is read.

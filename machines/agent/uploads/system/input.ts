@@ -1,6 +1,9 @@
 /** Time after which an agent gives up a silent sender, which may have lost its network, in milliseconds. */
 export const IDLE_MS = 120_000;
 
+/** The stream has ended too early, has failed, or stays silent. */
+export class BrokenInput extends Error {}
+
 /** Reads lines and bytes from a stream. */
 export class Input {
   private readonly chunks: AsyncIterator<Buffer>;
@@ -53,7 +56,7 @@ export class Input {
   private async fill(): Promise<void> {
     while (this.rest.length === 0)
       this.rest = await new Promise<Buffer>((resolve, reject) => {
-        const fail = () => reject(new Error(this.broken));
+        const fail = () => reject(new BrokenInput(this.broken));
         const timer = this.idleMs && setTimeout(fail, this.idleMs);
         void this.chunks
           .next()

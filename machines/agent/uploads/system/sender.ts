@@ -2,7 +2,7 @@
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import { hostname } from "os";
-import { dirname, join } from "path";
+import { dirname } from "path";
 import { pipeline, Readable } from "stream";
 import { promisify } from "util";
 import { createGzip } from "zlib";
@@ -10,6 +10,7 @@ import { sha256 } from "../../../../lib/contracts/hash";
 import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
 import {
   lineage,
+  readManifest,
   sizeOf,
   type UploadEntry,
   type UploadManifest,
@@ -30,9 +31,7 @@ export async function send(
   verb: Request["verb"],
   overwrite: readonly string[],
 ): Promise<void> {
-  const manifest = JSON.parse(
-    fs.readFileSync(join(dirname(program), "manifest.json"), "utf8"),
-  ) as UploadManifest;
+  const manifest = readManifest(dirname(program));
   const { source, ...upload } = manifest;
   const computer = sha256(`${hostname()} ${source}`).slice(0, 12);
   const entries = ["preview", "survey", "send"].includes(verb) ? withOrigins(manifest, computer) : [];
@@ -56,7 +55,12 @@ function* body(request: Request, source: string): Generator<Buffer> {
   yield Buffer.from(`${JSON.stringify(request)}\n`);
   for (const { path, content, offset } of request.parts) {
     const size = sizeOf(content) ?? 0;
-    const file = fs.openSync(source + path.slice(request.root.length), "r");
+    const local = source + path.slice(request.root.length);
+    if (!fs.existsSync(local))
+      throw new Error(
+        `${shownPath(request, path)} existed at the synth, but is missing now; restore it, or synthesize and plan again`,
+      );
+    const file = fs.openSync(local, "r");
     for (let at = offset; at < size;) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK, size - at));
       const length = fs.readSync(file, chunk, 0, chunk.length, at);

@@ -1,13 +1,14 @@
-/** The launcher's unit, and one that only names its folder. */
+/** The launcher's unit, and the files that name its folder. */
 import type { Host } from "../../../runtime/system/ports";
-import { FOLDER_UNIT } from "../../../../lib/contracts/file-paths";
+import { FOLDER_FILE, FOLDER_UNIT } from "../../../../lib/contracts/file-paths";
 import { systemctl } from "./programs";
 
 export const LAUNCHER_UNIT = "mesos-launcher.service";
 
 /** @returns whether systemd must read its units again */
 export function writeFolderUnit(host: Host): boolean {
-  const text = `# Commands and scripts find the launcher's folder by the first ExecStart, which the second one cancels.
+  writeUnit(host, FOLDER_FILE, `${host.paths.root}\n`);
+  const text = `# Older versions of cdktf-mesos find the launcher's folder by the first ExecStart, which the second one cancels.
 [Unit]
 Description=Names the folder of ${LAUNCHER_UNIT}, and runs nothing
 
@@ -31,7 +32,7 @@ export async function removeUnits(host: Host): Promise<void> {
   const { files, paths } = host;
   if (files.exists(`${paths.units}/${LAUNCHER_UNIT}`))
     await systemctl(host, "--quiet", "--no-reload", "disable", "--now", LAUNCHER_UNIT);
-  for (const unit of [LAUNCHER_UNIT, FOLDER_UNIT]) files.remove(`${paths.units}/${unit}`);
+  for (const unit of [LAUNCHER_UNIT, FOLDER_UNIT, FOLDER_FILE]) files.remove(`${paths.units}/${unit}`);
   await systemctl(host, "daemon-reload");
 }
 

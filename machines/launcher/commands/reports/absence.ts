@@ -5,9 +5,9 @@ import type { Ranges, Scalar } from "../../../runtime/model/definition";
 import { fillId } from "../../../runtime/model/ids";
 import type { Agent } from "../../../runtime/model/view";
 import { type Attempt, reasonOf } from "../../model/attempts";
+import { reasonToWait } from "../../model/decision";
 import type { Installed } from "../../model/declared";
 import { hasFormat } from "../../model/format";
-import { AGENT_OUT_OF_MEMORY } from "../../model/memory";
 import type { TaskRecord } from "../../model/record";
 import { hasRoom } from "../../model/room";
 
@@ -29,7 +29,7 @@ export function absenceOf(
   // If the teardown of its framework ended it, its last status is not the cause.
   const ending =
     last?.status !== undefined && last.status.state === last.state ? reasonOf(last.status) : undefined;
-  const waits = decision.startsWith("wait ") ? decision.slice("wait ".length) : undefined;
+  const waits = reasonToWait(decision);
   const rest = restSec > 0 && restSec < Infinity && `the next try is in ${Math.ceil(restSec)}s`;
   const lack = (refusal ?? waits) === undefined ? noRoom(agents, task.resources) : undefined;
   const why = refusal ?? waits ?? [ending, rest, lack].filter(Boolean).join("; ");
@@ -46,8 +46,7 @@ export function recentLackOfMemory(attempts: readonly Attempt[], now: number): s
   );
   const last = statuses
     .filter(
-      ({ reason, message }) =>
-        reason === "REASON_CONTAINER_LIMITATION_MEMORY" || message === AGENT_OUT_OF_MEMORY,
+      ({ reason, isKilledByAgent }) => reason === "REASON_CONTAINER_LIMITATION_MEMORY" || isKilledByAgent,
     )
     .pop();
   return last && reasonOf(last);

@@ -8,7 +8,8 @@ export function freeLines({ agents }: View): string[] {
   return agents
     .filter(({ isActive }) => isActive)
     .map((agent) => {
-      const ports = `${agent.resources.ports ?? "none"} without ${agent.used.ports ?? "none"}`;
+      const used = agent.used.ports === undefined ? "" : ` without ${agent.used.ports}`;
+      const ports = `${agent.resources.ports ?? "none"}${used}`;
       return `${agent.hostname}: cpus ${freeOn(agent, "cpus")}, mem ${freeOn(agent, "mem")}, ports ${ports}`;
     });
 }

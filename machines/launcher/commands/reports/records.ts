@@ -2,6 +2,7 @@
 import { type Handler, requireCount } from "../../api/handler";
 import { EventReader } from "../../events/event-files";
 import { readLaggards } from "../../feed/laggards";
+import { decisionText, isStandby, reasonToWait } from "../../model/decision";
 import { damagedFiles } from "../../model/damage";
 import { inUse, readService } from "../../model/declared";
 import { readRecord } from "../../model/record";
@@ -28,9 +29,9 @@ export const startLog: Handler<"start-log"> = {
     const tasks = services.flatMap((name) => inUse(readService(context, requireName(name))).installed);
     return tasks.flatMap(({ id, replica }) => {
       const { decision, earlier, output } = readRecord(context, id);
-      if (decision.startsWith("standby")) return [];
+      if (isStandby(decision)) return [];
       const recorded = [...earlier, ...output].filter((line) => !ROUTINE.test(line));
-      const lines = [...recorded, ...(decision.startsWith("wait ") ? [decision] : [])];
+      const lines = [...recorded, ...(reasonToWait(decision) ? [decisionText(decision)] : [])];
       return { replica, lines: lines.slice(Math.max(0, lines.length - count)) };
     });
   },

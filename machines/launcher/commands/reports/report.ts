@@ -1,11 +1,12 @@
 /** Reports why a replica of a service does not start. */
 import { MISFIT_FILE } from "../../../../lib/contracts/image-settings";
 import type { ReplicaReport } from "../../../../lib/contracts/requests/waits";
-import { NO_SUCH_IMAGE } from "../../../../lib/contracts/script-lines";
+import { IMAGE_NOT_FOUND } from "../../../../lib/contracts/script-lines";
 import { fillId, parseTaskId } from "../../../runtime/model/ids";
 import type { View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { plainLine } from "../../events/changes";
+import { reasonToWait } from "../../model/decision";
 import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
@@ -34,7 +35,7 @@ export async function reportOn(
 ): Promise<ReplicaReport> {
   const attempts = await lastAttempts(host, hash);
   const record = readRecord(host, id);
-  const output = outputOf(record);
+  const [output, waits] = [outputOf(record), reasonToWait(record.decision)];
   const dropped = droppedOf(host, service).map(({ text }) => text);
   const executeHeading = `last output of mesos-execute for ${id}:`;
   const findings = [
@@ -45,7 +46,7 @@ export async function reportOn(
           ...part("what is free on the agents:", freeLines(view)),
           ...hintsOnRoom(view, replica, readDefinition(host, id)?.resources ?? []),
         ]),
-    ...(record.decision.startsWith("wait ") ? [record.decision.replace("wait", `${replica} waits:`)] : []),
+    ...(waits === undefined ? [] : [`${replica} waits: ${waits}`]),
     ...(dropped.length > 0 ? part(`connections of ${service} that were dropped:`, dropped) : []),
   ];
   const lines = [
@@ -90,7 +91,7 @@ export async function lastEnd(host: Host, view: View, wanted: Wanted): Promise<s
 /** The message of a replica's last failed run, if its registry has answered that the image does not exist. */
 export async function missingImage(host: Host, { replica, hash }: Wanted): Promise<string | undefined> {
   const message = (await lastFailure(host, hash))?.status?.message ?? "";
-  const isMissing = [NO_SUCH_IMAGE, MESOS_NOT_FOUND].some((text) => message.includes(text));
+  const isMissing = [IMAGE_NOT_FOUND, MESOS_NOT_FOUND].some((text) => message.includes(text));
   return isMissing ? plainLine(`${replica} cannot get its image: ${reasonOf({ message })}`) : undefined;
 }
 

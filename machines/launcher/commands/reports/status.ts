@@ -4,6 +4,7 @@ import type { MasterState } from "../../../runtime/model/mesos-json";
 import { groupBy, NO_LEADER, type View, viewOf } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { type Handler, Refusal } from "../../api/handler";
+import { decisionText, isStandby } from "../../model/decision";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
@@ -20,6 +21,7 @@ import { listedMounts } from "../../model/volume-use";
 import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
 import { restOf } from "../../services/backoff";
+import { rollbackCause } from "../../updates/service";
 import type { Command } from "../command";
 import { leftBy } from "../owners";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
@@ -63,7 +65,7 @@ export async function statusOf(
   const refusals = groupBy(readRefusals(host), ({ service }) => service);
   const replicas: ReplicaStatus[] = [];
   for (const service of services) {
-    const protection = readPolicy(host, service.name)?.mode;
+    const [protection, cause] = [readPolicy(host, service.name)?.mode, rollbackCause(host, service)];
     for (const task of service.installed) {
       const record = readRecord(host, task.id);
       // Mesos lists a task until its end is acknowledged.
@@ -84,6 +86,7 @@ export async function statusOf(
           ? recentLackOfMemory((await attempts()).get(task.id) ?? [], host.clock.now())
           : undefined,
         protection,
+        rolled_back: cause,
         refused:
           task === service.installed[0] ? refusals.get(service.name)?.map(({ text }) => text) : undefined,
         mesos,
@@ -115,7 +118,8 @@ function knownHere(
     state: isComplete
       ? "TASK_FINISHED"
       : record.state || (mesos.find((one) => one.task === task.id)?.state ?? ""),
-    decision: record.decision,
+    decision: decisionText(record.decision),
+    is_standby: isStandby(record.decision) || undefined,
     damaged: service.damaged.length > 0 ? service.damaged : undefined,
     left_by: leftBy(host, service.name),
     completed: isComplete ? task.completion?.framework : undefined,

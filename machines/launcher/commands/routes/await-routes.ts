@@ -1,8 +1,8 @@
 import type { WaitEvent } from "../../../../lib/contracts/requests/waits";
+import type { Uncertified } from "../../../../lib/contracts/router";
 import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";
 import { titleOf } from "../../../runtime/router/routes";
-import { BEING_ORDERED, NOT_SERVED } from "../../certificates/rules";
 import { askLeader } from "../../feed/ask-leader";
 import { readShared, routersAmong } from "../../routes/router";
 import { parseRouting, routesFile, routesIn } from "../../routes/service-routes";
@@ -12,11 +12,6 @@ import { portKey } from "../services/outgoing";
 
 /** On a large cluster, a message names only some of the routers that have not confirmed. */
 const NAMED_ROUTERS = 20;
-
-interface Uncertified {
-  readonly host: string;
-  readonly reason: string;
-}
 
 /** Waits until the routers serve the routes and replicas of a service, and reports on its certificates. */
 export async function awaitRoutes(
@@ -90,9 +85,9 @@ async function reportCertificates(
 }
 
 function patienceFor(lacking: readonly Uncertified[], orderSec: number): number {
-  if (lacking.some(({ reason }) => reason === BEING_ORDERED)) return orderSec;
+  if (lacking.some(({ awaits }) => awaits === "order")) return orderSec;
   // The leading master may have asked before the routers served the name.
-  return lacking.some(({ reason }) => reason === NOT_SERVED) ? orderSec / 3 : 0;
+  return lacking.some(({ awaits }) => awaits === "routers") ? orderSec / 3 : 0;
 }
 
 /** Those of these names that lack a certificate, each with the reason. */

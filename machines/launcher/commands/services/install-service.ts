@@ -4,7 +4,7 @@ import { MOST_REPLICAS, parseJson, type TaskInfo, volumeResources } from "../../
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
-import { keepState, keptState, staysDown } from "../../hand-over/services";
+import { keepState, keptState, staysDown, takeOverRoutes } from "../../hand-over/services";
 import { readCompletion, writeCompletion } from "../../model/completion";
 import { inUse, readDefinition, readService, type Service } from "../../model/declared";
 import { derive, hashOf } from "../../model/derivation";
@@ -46,6 +46,7 @@ export const installService: Handler<"install-service"> = {
       const isGone = params.hasHeldSecrets && heldSecrets(context, params) === undefined;
       if (isGone && readService(context, name).wanted[0]?.declaredAt === generation) return;
       markAwaited(context, name);
+      await takeOverRoutes(context);
       await install(context, name, upload(), generation, params);
       context.files.remove(handOverFile(context, name));
     });

@@ -19,13 +19,16 @@ import {
 import { fullName, parseImageName } from "../../../../contracts/image-name";
 import { storedImages, storedLogin } from "./local-builders";
 import { askRegistry } from "./registry";
-import { converse, isSilence } from "./requests";
+import { converse } from "./requests";
 
 /** The file of a project with the results of all lookups. */
 export const RECORD_FILE = "compose-images.json";
 
 const NOTE =
   "Written by the synth; commit it. To read an image again, remove its entry. That may restart its tasks.";
+
+/** Older entries lack `isMissing`. If their reason starts with this text, the image is missing, and the next save adds the flag. */
+const MISSING_WITHOUT_FLAG = "the registry has no such image";
 
 /** The lookups of one program. Each task makes its own, and must not wait again for the same answer or the same silence. */
 interface Memory {
@@ -87,7 +90,8 @@ export class ImageCatalog {
     if (whyOff === "") this.lookUp([...missing]);
     const resultOf = (name: string) => {
       const recorded = known.get(name);
-      if (recorded?.unread) return unread(`${recorded.unread}; to try again, remove it from ${RECORD_FILE}`);
+      if (recorded?.unread)
+        return { ...recorded, unread: `${recorded.unread}; to try again, remove it from ${RECORD_FILE}` };
       return recorded ?? this.added.get(name) ?? unread(whyOff);
     };
     return new Map(
@@ -104,7 +108,7 @@ export class ImageCatalog {
     const lines = [...new Map([...this.recorded(), ...this.added])]
       .map(
         ([name, one]) =>
-          `    ${JSON.stringify(name)}: ${JSON.stringify(one.unread ? { unread: one.unread } : one)}`,
+          `    ${JSON.stringify(name)}: ${JSON.stringify(one.unread ? { unread: one.unread, isMissing: one.isMissing === true } : one)}`,
       )
       .sort();
     const [annotations, draft] = [Annotations.of(this.scope), `${this.file}.${process.pid}`];
@@ -161,7 +165,7 @@ export class ImageCatalog {
     for (const name of names) {
       const [local, answer] = [stored.get(name), answerFor(name)];
       images.set(name, local ? { ...local, isLocal: true } : answer);
-      if (isSilence(answer.unread)) registries.set(registryOf(name), answer);
+      if (answer.isSilent) registries.set(registryOf(name), answer);
     }
     for (const name of all) this.added.set(name, images.get(name) as ImageConfiguration);
   }
@@ -174,8 +178,11 @@ export class ImageCatalog {
     const { images } = parseObject(decodeText(fs.readFileSync(this.file)).replace(/,(?=\r?\n\s*\})/g, ""));
     if (images === undefined) throw refuse(`be JSON with the member "images", got something else`);
     return Object.entries(objectOf(images)).map(([name, entry]) => {
-      const { volumes, ports = [], addsVolumes, isLocal, unread: cause } = objectOf(entry);
-      if (textOf(cause)) return [fullName(name), unread(textOf(cause))];
+      const { volumes, ports = [], addsVolumes, isLocal, isMissing, unread: cause } = objectOf(entry);
+      if (textOf(cause)) {
+        const wasMissing = isMissing ?? textOf(cause).startsWith(MISSING_WITHOUT_FLAG);
+        return [fullName(name), { ...unread(textOf(cause)), isMissing: wasMissing === true }];
+      }
       if (
         !Array.isArray(volumes) ||
         !volumes.every(textOf) ||

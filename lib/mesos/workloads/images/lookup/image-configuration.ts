@@ -13,6 +13,10 @@ export interface ImageConfiguration {
   readonly isLocal?: boolean;
   /** The reason why the lists may be incomplete, as a clause. It quotes nothing, because names may come from `.env`. */
   readonly unread?: string;
+  /** Whether that reason is the registry's answer that it has no such image. Some answer the same for a private one. */
+  readonly isMissing?: boolean;
+  /** Whether it holds for all images of the registry, which cannot be reached. */
+  readonly isSilent?: boolean;
 }
 
 /** The configuration of an image that could not be read. */

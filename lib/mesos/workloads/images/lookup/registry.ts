@@ -10,7 +10,6 @@ import {
   unread,
 } from "./image-configuration";
 import { type ImageName, registryOf, repositoryUrl } from "../../../../contracts/image-name";
-import { NO_SUCH_IMAGE } from "../../../../contracts/script-lines";
 
 const FORMATS = [
   "application/vnd.docker.distribution.manifest.v2+json",
@@ -21,9 +20,9 @@ const FORMATS = [
 
 /** The causes of refusals, by their statuses. */
 const REFUSALS: Readonly<Record<number, string>> = {
-  401: `the registry ${NO_SUCH_IMAGE}, or needs 'docker login'`,
-  403: `the registry ${NO_SUCH_IMAGE}, or needs 'docker login'`,
-  404: `the registry ${NO_SUCH_IMAGE} or tag`,
+  401: "the registry has no such image, or needs 'docker login'",
+  403: "the registry has no such image, or needs 'docker login'",
+  404: "the registry has no such image or tag",
   429: "the registry's rate limit is reached",
 };
 
@@ -48,9 +47,12 @@ export function* askRegistry(
   const { manifests } = parseObject(answer.body);
   if (Array.isArray(manifests)) answer = yield* getPart("manifests", variantOf(manifests as Variant[]));
   if (answer.status === 200) answer = yield* getPart("blobs", parseObject(answer.body).config);
-  const { status, problem, body } = answer;
-  if (status !== 200)
-    return unread(problem ?? REFUSALS[status] ?? `the registry answers with status ${status}`);
+  const { status, problem, isSilent, body } = answer;
+  if (problem !== undefined) return { ...unread(problem), isSilent };
+  if (status !== 200) {
+    const cause = REFUSALS[status] ?? `the registry answers with status ${status}`;
+    return { ...unread(cause), isMissing: [401, 403, 404].includes(status) };
+  }
   const { config, rootfs } = parseObject(body);
   return (config ?? rootfs) ? readConfiguration(config) : unread(NO_IMAGE);
 }

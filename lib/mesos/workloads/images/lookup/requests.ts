@@ -18,12 +18,8 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   63: "the registry's answer exceeds 4 MiB",
 };
 
-const NO_ANSWER = "the registry does not answer";
-
-/** Whether a problem holds for all requests to its registry, and may take their whole time. */
-export function isSilence(problem: string | undefined): boolean {
-  return problem !== undefined && [NO_ANSWER, PROBLEMS[5], PROBLEMS[6]].includes(problem);
-}
+/** The exit codes after which the registry has answered. */
+const AFTER_ANSWER = ["60", "63"];
 
 /** Carries all dialogues to their ends, with one run of curl for each round. Each request has 5 seconds. */
 export function converse<Result>(dialogues: readonly Dialogue<Result>[], env: NodeJS.ProcessEnv): Result[] {
@@ -67,11 +63,10 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
         end,
       ]),
     );
-    const silence = ends.size === 0 && signal === null ? "that needs curl 7.68 or later" : NO_ANSWER;
+    const isOldCurl = ends.size === 0 && signal === null;
     return requests.map((_, index) => {
       const [status, code = "", url] = ends.get(index) ?? [];
-      if (!Number(status) || Number(code))
-        return { status: 0, challenge: "", body: "", problem: PROBLEMS[code] ?? silence };
+      if (!Number(status) || Number(code)) return failure(code, isOldCurl);
       const challenges = readLimited(join(cwd, `head-${index}`)).match(/^www-authenticate:.*/gim) ?? [];
       return {
         status: Number(status),
@@ -83,6 +78,12 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
   } finally {
     fs.rmSync(cwd, { recursive: true, force: true });
   }
+}
+
+function failure(code: string, isOldCurl: boolean): Answer {
+  const silence = isOldCurl ? "that needs curl 7.68 or later" : "the registry does not answer";
+  const isSilent = !isOldCurl && !AFTER_ANSWER.includes(code);
+  return { status: 0, challenge: "", body: "", problem: PROBLEMS[code] ?? silence, isSilent };
 }
 
 function optionsOf({ url, headers, onlyIpv4 }: Request, index: number): string {

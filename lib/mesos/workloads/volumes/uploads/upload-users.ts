@@ -10,15 +10,13 @@ import { VolumeUpload } from "./volume-upload";
 /** The part of a task that decides which uploads it uses. */
 interface Mounting {
   readonly taskName: string;
-  readonly image: string;
-  readonly application?: string;
   readonly volumes: readonly { readonly volume: IVolume; readonly subPath?: string }[];
 }
 
 /** The part of a `Launcher` that uploads need. */
 interface Cluster {
   readonly repair: string;
-  prepareFor(task: Mounting, resource: VolumeUpload["uploaded"]): void;
+  prepareFor(resource: VolumeUpload["uploaded"]): void;
 }
 
 function uploadsOf({ volumes }: Mounting): { upload: VolumeUpload; subPaths: string[] }[] {
@@ -61,7 +59,7 @@ export function useUploads(
   const uploads = uploadsOf(task);
   if (uploads[0] === undefined) return;
   for (const { upload, subPaths } of uploads) {
-    cluster.prepareFor(task, upload.uploaded);
+    cluster.prepareFor(upload.uploaded);
     upload.addUser({ repair: cluster.repair, taskName: task.taskName, subPaths, updated });
     installed.dependsOn = [...(installed.dependsOn ?? []), dependable(upload.uploaded)];
   }

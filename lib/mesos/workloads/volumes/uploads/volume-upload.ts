@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import {
   Annotations,
@@ -8,7 +8,6 @@ import {
   type ITerraformDependable,
   Lazy,
   type LocalExecProvisioner,
-  TerraformOutput,
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
@@ -28,6 +27,7 @@ import { cachedDigests } from "./digest-cache";
 import { listSource } from "./source-files";
 import { uploadEntries, versionOf } from "./upload-entries";
 import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "../../../../contracts/upload-format";
+import { addInternalOutput } from "../../../../private/internal-output";
 
 /** Properties for `VolumeUpload`. */
 export interface VolumeUploadProps {
@@ -145,10 +145,9 @@ export class VolumeUpload extends Construct {
       triggers: { uploaded: this.uploaded.id, settled: this.path },
       provisioners: [this.run("settle")],
     });
-    new TerraformOutput(this, "Output", {
-      description: "Deployed version of an upload, for the command cdktf-mesos",
-      value: { folder: this.manifest.folder, asset: settled.getStringAttribute("triggers.settled") },
-    }).overrideLogicalId(`${UPLOAD_OUTPUT}${sha256(this.node.path).slice(0, 8)}`);
+    const value = { folder: this.manifest.folder, asset: settled.getStringAttribute("triggers.settled") };
+    const name = `${UPLOAD_OUTPUT}${sha256(`${value.folder} ${this.manifest.root}`).slice(0, 8)}`;
+    addInternalOutput(this, name, "Deployed version of an upload, for the command cdktf-mesos", () => value);
     return settled;
   }
 
@@ -157,14 +156,20 @@ export class VolumeUpload extends Construct {
   }
 
   private write(folder: string): void {
-    const { root, leftOut } = this.manifest;
+    const { source, root, leftOut } = this.manifest;
     const inner = VolumeUpload.into(this.props.volume)
       .map(({ props }) => props.subPath)
       .filter((path) => path !== root && liesIn(path, root));
     const mounted = this.users.flatMap(({ subPaths }) => subPaths);
-    const manifest: UploadManifest = { ...this.manifest, leftOut: [...leftOut, ...inner], mounted };
     fs.rmSync(dirname(folder), { recursive: true, force: true });
     fs.mkdirSync(folder, { recursive: true });
+    const relativeSource = relative(fs.realpathSync(folder), source);
+    const manifest: UploadManifest = {
+      ...this.manifest,
+      relativeSource,
+      leftOut: [...leftOut, ...inner],
+      mounted,
+    };
     fs.writeFileSync(join(folder, "manifest.json"), JSON.stringify(manifest), { mode: 0o600 });
     // The project may declare that its files with .js are ES modules.
     fs.copyFileSync(join(bundledLibrary(), "machine/upload-bundle/upload.js"), join(folder, "upload.cjs"));
@@ -177,7 +182,7 @@ function validatePlace(scope: Construct, { volume, subPath, name }: VolumeUpload
     throw new ValidationError(
       scope,
       `'volume' must belong to this stack to get the files of ${JSON.stringify(name)}, got ${JSON.stringify(volume.volumeId)} ` +
-        "of another one; declare the application in the stack of its cluster, or put the files into the image",
+        "of another one; declare the volume in the stack of the application, or put the files into the image",
     );
   }
   const other = VolumeUpload.into(volume).find(({ props }) => props.subPath === subPath);

@@ -24,7 +24,7 @@ export interface StoredImage extends RunnableImage {
 }
 
 /** The messages for an image that its registry does not have: the one of curl, and the one of our program. */
-const MISSING = /404 Not Found|has no such image/;
+const MISSING = /404 Not Found|\[image-not-found\]/;
 
 /** Variable in the image that `simulated-builder` gives in place of one from a folder. Agents remove those with our own prefix. */
 const NOT_BUILT = "IMAGE_NOT_BUILT";

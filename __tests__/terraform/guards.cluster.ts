@@ -1,0 +1,217 @@
+/** The refusals that protect data or a live cluster, through `cdktf deploy`, our `deploy` and Terraform, with a local state and one in S3. */
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import { dirname, join } from "node:path";
+import { LocalBackend, S3Backend, TerraformResource, TerraformStack } from "cdktf";
+import { Construct } from "constructs";
+import { ComposeApplication, type ComposeApplicationProps, ConstructPaths, HostCluster } from "../../lib";
+import { savedRecordsFile } from "../../lib/contracts/hand-over-format";
+import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
+import { withKnownImages } from "../compose/known-images";
+import { writeProject } from "../compose/projects";
+import { freePort } from "../support/free-port";
+import {
+  describeTerraform,
+  runProgram,
+  type StackFolder,
+  type TerraformProject,
+  terraformProject,
+} from "../support/terraform";
+
+const REPOSITORY = join(__dirname, "../..");
+const COMMANDS = [
+  ["node_modules/cdktf-cli/bundle/bin/cdktf", "--skip-provider-lock"],
+  ["tools/bin/cdktf-mesos.js"],
+] as const;
+
+const ADVICE = 'dataFolders: { "volumes/new": "volumes/old" }';
+const KEPT = { dataFolders: { "volumes/new": "volumes/old" } };
+const PROGRESS = /(?:Creating|Modifying)\.\.\.|Destruction complete/;
+
+interface Edit {
+  /** The ids of the constructs around all others, the cluster and the application. */
+  readonly ids?: readonly [scope: string, cluster: string, application: string];
+  readonly kept?: readonly (readonly [string, string])[];
+  readonly clusterName?: string;
+  readonly volume?: string;
+  readonly env?: string;
+  readonly props?: Partial<ComposeApplicationProps>;
+}
+
+function keepOnlyGuards(resource: TerraformResource): void {
+  const guards = resource.provisioners?.filter(
+    (step) => "command" in step && step.command.endsWith("check-data"),
+  );
+  resource.provisioners = guards?.length ? guards : undefined;
+  if (!guards?.length) resource.addOverride("provisioner", undefined);
+}
+
+describeTerraform("a deployed application", () =>
+  describe.each(["local", "S3"])("with the backend %s", (backend) => {
+    let project: TerraformProject;
+    let moto: Moto | undefined;
+    let port: number;
+
+    beforeAll(async () => {
+      [project, port] = [await terraformProject(), await freePort()];
+      execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(project.directory, "key")]);
+      const settings = { language: "typescript", app: "true", sendCrashReports: "false" };
+      fs.writeFileSync(join(project.directory, "cdktf.json"), JSON.stringify(settings));
+      if (backend === "S3") moto = await startMoto(join(project.directory, "moto.log"));
+      await moto?.send("s3", { method: "PUT", path: "/states", region: "us-east-1", body: "" });
+      await deploy({}, "-parallelism=1");
+    });
+    afterAll(() => Promise.all([project.close(), moto?.close()]));
+
+    /** Nothing listens on its host, so of all provisioners only the guards are left. */
+    function declare(edit: Edit): StackFolder {
+      const {
+        ids = ["Default", "Mesos", "Blog"],
+        clusterName = "home",
+        volume = "old",
+        env = "TITLE=a\n",
+      } = edit;
+      const db = { image: "app:1", environment: { TITLE: "$TITLE" }, volumes: [`${volume}:/data`] };
+      const file = { services: { db, web: { image: "app:1" } }, volumes: { [volume]: {} } };
+      const files = [writeProject({ "compose.yaml": JSON.stringify(file), ".env": env })];
+      project.synth((app) => {
+        const stack = new TerraformStack(app, "one");
+        for (const [path, deployed] of edit.kept ?? []) ConstructPaths.keep(stack, path, deployed);
+        const [scope, hosts] = [new Construct(stack, ids[0]), [{ host: "127.0.0.1" }]];
+        const ssh = { privateKeyFile: join(project.directory, "key"), port };
+        const cluster = new HostCluster(scope, ids[1], { clusterName, masters: hosts, agents: hosts, ssh });
+        withKnownImages(() => new ComposeApplication(scope, ids[2], { cluster, files, ...edit.props }));
+        addBackend(stack);
+        for (const one of stack.node.findAll()) if (one instanceof TerraformResource) keepOnlyGuards(one);
+      });
+      return project.stack("one");
+    }
+
+    function addBackend(stack: TerraformStack): unknown {
+      if (moto === undefined) return new LocalBackend(stack, { path: "../../../one.tfstate" });
+      return new S3Backend(stack, {
+        bucket: "states",
+        key: "one",
+        region: "us-east-1",
+        endpoints: { s3: moto.url },
+        usePathStyle: true,
+        accessKey: "testing",
+        secretKey: "testing",
+        skipCredentialsValidation: true,
+        skipRequestingAccountId: true,
+        skipMetadataApiCheck: true,
+      });
+    }
+
+    async function deploy(edit: Edit, ...args: string[]): Promise<void> {
+      const { code, output } = await declare(edit).apply(...args);
+      if (code !== 0) throw new Error(output.slice(-3000));
+    }
+
+    /** Both commands must fail with these texts, before Terraform has changed anything. */
+    async function expectRefusal(edit: Edit, ...texts: string[]): Promise<void> {
+      const { env } = declare(edit);
+      for (const [program, ...more] of COMMANDS) {
+        const args = [join(REPOSITORY, program), "deploy", "--auto-approve", "--skip-synth", ...more];
+        const options = { cwd: project.directory, env: { ...env, CHECKPOINT_DISABLE: "1", CI: "1" } };
+        const { code, output } = await runProgram(process.execPath, args, options);
+        for (const text of texts) expect(output).toContain(text);
+        expect(output).not.toMatch(PROGRESS);
+        expect(code).toBe(1);
+      }
+    }
+
+    async function expectNoChanges(edit: Edit): Promise<void> {
+      expect((await declare(edit).plan()).output).toContain("No changes");
+    }
+
+    it("refuses a wrapped cluster and a renamed application, and the printed lines keep both", async () => {
+      const ids = ["Platform", "Cluster", "Site"] as const;
+      await expectRefusal(
+        { ids },
+        'ConstructPaths.keep(stack, "Platform/Cluster", "Mesos");',
+        'applicationName: "blog",',
+      );
+
+      const stack = declare({
+        ids,
+        kept: [["Platform/Cluster", "Mesos"]],
+        props: { applicationName: "blog" },
+      });
+      const changes = (await stack.planJson()).resource_changes as {
+        address: string;
+        change: { actions: string[] };
+      }[];
+
+      // The application's resources only install the same services again.
+      const touched = changes
+        .filter(({ change }) => change.actions.join() !== "no-op")
+        .map(({ address }) => address);
+      expect(
+        touched.filter(
+          (address) => !/^null_resource\.(?:Blog|Platform_Site)_|_Variables-|_Links_/.test(address),
+        ),
+      ).toEqual(["terraform_data.MesosPaths"]);
+    });
+
+    it("refuses another name, a missing variable and an interrupted replacement", async () => {
+      await expectRefusal({ clusterName: "house" }, '"home"');
+      const file = join(project.directory, "home", savedRecordsFile("home", "127.0.0.1"));
+      fs.mkdirSync(dirname(file), { recursive: true });
+      fs.writeFileSync(file, JSON.stringify({ savedAt: Date.now() }));
+
+      await expectRefusal({ env: "" }, "  TITLE", "hand-over/home-127.0.0.1.json");
+
+      expect(await declare({}).plan("-var=mesos_replacing=true")).toMatchObject({ code: 0 });
+      fs.writeFileSync(file, JSON.stringify({ savedAt: Date.now() - 25 * 3600 * 1000 }));
+    });
+
+    it("refuses Terraform alone after an apply that could not save its state", async () => {
+      const file = join(project.stack("one").directory, "errored.tfstate");
+      fs.writeFileSync(file, "{}");
+      const { output } = await project.stack("one").plan();
+      fs.rmSync(file);
+
+      expect(output).toContain("terraform state push errored.tfstate");
+    });
+
+    it("refuses an edit that loses data, and has no changes once that is undone", async () => {
+      await expectRefusal({ volume: "new" }, ADVICE);
+
+      await expectNoChanges({});
+    });
+
+    it("removes neither a service nor a volume for such an edit after a deploy that has failed", async () => {
+      const stack = project.stack("one");
+      const stored = async (pattern: RegExp) =>
+        Object.keys(await stack.resources()).filter((one) => pattern.test(one));
+      await stack.forget(...(await stored(/DataGate/)));
+
+      const { code, output } = await declare({ props: { applicationName: "shop" } }).apply();
+
+      expect(output).toContain("shop-db would no longer find the data of blog-db");
+      expect(code).toBe(1);
+      expect(await stored(/(?:Services|Removal)_\w+\["blog-/)).toHaveLength(3);
+      await deploy({});
+    });
+
+    it("remembers the folders of a service that was removed some deploys ago", async () => {
+      const without = { services: { db: { skip: true } } };
+      await deploy({ props: without });
+      await deploy({ props: { ...without, abandonedData: ["other"] } });
+      fs.rmSync(join(project.stack("one").directory, "known-data"), { recursive: true });
+      await expectNoChanges({ props: { ...without, abandonedData: ["other"] } });
+
+      await expectRefusal({ volume: "new" }, ADVICE);
+
+      await deploy({ volume: "new", props: KEPT });
+    });
+
+    it("can be destroyed in spite of a refused edit", async () => {
+      const stack = declare({ volume: "third", env: "" });
+
+      expect(await stack.destroy()).toMatchObject({ code: 0 });
+      expect(await stack.resources()).toEqual({});
+    });
+  }),
+);

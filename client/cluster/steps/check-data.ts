@@ -1,0 +1,57 @@
+/** Refuses a plain apply after which a task would lack its data. It reads the deployed record from the state, whatever the backend. */
+import * as fs from "node:fs";
+import * as path from "node:path";
+import {
+  dataLosses,
+  knownServices,
+  lossText,
+  memoryFile,
+  RECORD_KEY,
+  recordedServices,
+  recordText,
+} from "../../../lib/contracts/data-losses";
+import { sha256 } from "../../../lib/contracts/hash";
+import type { StepInputs } from "../../../lib/contracts/step-inputs";
+import { pullState } from "./pull-state";
+import { isOfCommand, mayBeDestroy, oncePerRun } from "./terraform-run";
+
+type Input = StepInputs["check-data"];
+
+/** With `id`, it also writes the file from which the state's memory of services is renewed. Our commands have checked their plan. */
+export async function checkData(input: Input): Promise<void> {
+  const { record, id } = input;
+  if (id === undefined) {
+    if (!isOfCommand() && !mayBeDestroy())
+      await oncePerRun(`data-${record}`, async () => refuseLosses(input, await deployedData(input)));
+    return;
+  }
+  const deployed = await deployedData(input);
+  if (!isOfCommand()) refuseLosses(input, deployed);
+  const file = memoryFile(record, id);
+  fs.rmSync(path.dirname(file), { recursive: true, force: true });
+  fs.mkdirSync(path.dirname(file), { recursive: true });
+  fs.writeFileSync(file, recordText(deployed.known));
+}
+
+async function deployedData({ record, memory }: Input) {
+  const attributesOf = await pullState();
+  const input = attributesOf(record)?.input?.value;
+  const known = knownServices(input, attributesOf(memory)?.triggers_replace?.value);
+  return { services: recordedServices(input), known };
+}
+
+function refuseLosses(input: Input, { services, known }: Awaited<ReturnType<typeof deployedData>>): true {
+  const losses = dataLosses(services, recordedServices(declaredInput(input)), known);
+  if (losses.length > 0) throw new Error(lossText(losses));
+  return true;
+}
+
+/** The record of a large stack would not fit into the environment of a step. */
+function declaredInput({ record, hash }: Input): unknown {
+  const { resource } = JSON.parse(fs.readFileSync("cdk.tf.json", "utf8")) as {
+    resource?: { terraform_data?: Record<string, { input?: Record<string, string> } | undefined> };
+  };
+  const input = resource?.terraform_data?.[record]?.input;
+  if (sha256(input?.[RECORD_KEY] ?? "") === hash) return input;
+  throw new Error("another synth has changed the stack since this plan was made; plan again, and apply that");
+}

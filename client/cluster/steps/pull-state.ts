@@ -1,0 +1,60 @@
+/** Reads the state of the apply that has started this step. `terraform state pull` takes no lock, and works with every backend. */
+import { spawnSync } from "node:child_process";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parsed } from "../../../lib/contracts/attempt";
+import { textOf } from "../../ssh-keys/read-key";
+import { runningTerraform } from "./terraform-run";
+
+/** The attributes of a `terraform_data`. */
+type Attributes = Partial<Record<"input" | "triggers_replace", { readonly value?: unknown } | null>>;
+
+interface State {
+  readonly resources?: readonly {
+    readonly module?: string;
+    readonly type: string;
+    readonly name: string;
+    readonly instances: readonly { readonly deposed?: string; readonly attributes: Attributes }[];
+  }[];
+}
+
+/** Terraform rewrites a local state in place after each resource, so a reader may find it empty or cut off. */
+const TRIES = { local: 100, remote: 3 };
+
+/**
+ * @returns a function that finds a `terraform_data` by its name
+ * @throws Error if Terraform cannot read the state
+ */
+export async function pullState(): Promise<(name: string) => Attributes | undefined> {
+  const { resources = [] } = await readState();
+  return (name) =>
+    resources
+      .find((one) => one.module === undefined && one.type === "terraform_data" && one.name === name)
+      // If the creation of a successor has failed, only the old object is left.
+      ?.instances.reduce((first, one) => (one.deposed === undefined ? one : first)).attributes;
+}
+
+async function readState(): Promise<State> {
+  const [program, isLocal] = [runningTerraform(), hasLocalBackend()];
+  const env = { ...process.env, TF_CLI_ARGS: "", CHECKPOINT_DISABLE: "1" };
+  for (let left = isLocal ? TRIES.local : TRIES.remote; ; await sleep(100)) {
+    const run = spawnSync(program, ["state", "pull"], { encoding: "utf8", maxBuffer: Infinity, env });
+    // Warnings about Terraform's own settings come first.
+    const text = run.status === 0 ? run.stdout.slice(Math.max(0, run.stdout.search(/^\{/m))) : "";
+    const state = parsed<State>(text);
+    if (state !== undefined) return state;
+    // Other backends have no state until a first apply has run for a while.
+    if (run.status === 0 && !isLocal && !/^\{/.test(text)) return {};
+    if (--left > 0 && run.error === undefined) continue;
+    const reason = run.error?.message ?? (run.stderr.trim() || "it is empty");
+    throw new Error(
+      `could not read the state to check that no task loses its data: ${reason}\n` +
+        `Make sure that ${path.basename(program)} state pull works in the stack's folder, and deploy again`,
+    );
+  }
+}
+
+function hasLocalBackend(): boolean {
+  const file = path.join(process.env.TF_DATA_DIR || ".terraform", "terraform.tfstate");
+  return (parsed<{ backend?: { type: string } }>(textOf(file))?.backend?.type ?? "local") === "local";
+}
