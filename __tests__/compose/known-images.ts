@@ -8,6 +8,9 @@ import {
 /** The answers of a made-up registry. It does not answer for names that begin with `unreadable`. All other images have neither `VOLUME` nor `EXPOSE`. */
 const IMAGES = new Map<string, ImageConfiguration>([
   ["postgis/postgis:17-3.5", configurationOf(["/var/lib/postgresql/data"], [5432])],
+  ["postgres:latest", { ...configurationOf(["/var/lib/postgresql"], [5432]), postgresMajor: "18" }],
+  ["from-postgres:1", { ...configurationOf(["/var/lib/postgresql/data"], [5432]), postgresMajor: "15" }],
+  ["from-postgres:2", { ...configurationOf(["/var/lib/postgresql/data"], [5432]), postgresMajor: "17" }],
   ["rabbitmq:4", configurationOf(["/var/lib/rabbitmq"], [4369, 5672])],
   ["ghost:5", configurationOf(["/var/lib/ghost/content"], [2368])],
   ["with-volume:1", configurationOf(["/srv/data", "/sys/fs/cgroup"], [8080])],

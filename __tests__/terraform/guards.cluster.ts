@@ -35,6 +35,8 @@ interface Edit {
   readonly clusterName?: string;
   readonly volume?: string;
   readonly env?: string;
+  /** The image of one more service, which has a volume. */
+  readonly database?: string;
   readonly props?: Partial<ComposeApplicationProps>;
 }
 
@@ -72,7 +74,9 @@ describeTerraform("a deployed application", () =>
         env = "TITLE=a\n",
       } = edit;
       const db = { image: "app:1", environment: { TITLE: "$TITLE" }, volumes: [`${volume}:/data`] };
-      const file = { services: { db, web: { image: "app:1" } }, volumes: { [volume]: {} } };
+      const paths = ["/var/lib/postgresql/data", "/var/lib/mysql"];
+      const sql = edit.database && { image: edit.database, volumes: paths.map((path) => `sql:${path}`) };
+      const file = { services: { db, sql, web: { image: "app:1" } }, volumes: { [volume]: {}, sql: {} } };
       const files = [writeProject({ "compose.yaml": JSON.stringify(file), ".env": env })];
       project.synth((app) => {
         const stack = new TerraformStack(app, "one");
@@ -179,6 +183,16 @@ describeTerraform("a deployed application", () =>
       await expectRefusal({ volume: "new" }, ADVICE);
 
       await expectNoChanges({});
+    });
+
+    it("refuses another major version of PostgreSQL, and only warns for other programs", async () => {
+      await deploy({ database: "postgres:15" });
+
+      await expectRefusal({ database: "postgres:17" }, '["PostgreSQL 15 in blog-data/volumes/sql"]');
+      const { code, output } = await declare({ database: "mysql:8.4" }).apply();
+
+      expect([code, output]).toEqual([0, expect.stringContaining("WARNING: blog-sql gets MySQL 8.4")]);
+      await deploy({});
     });
 
     it("removes neither a service nor a volume for such an edit after a deploy that has failed", async () => {

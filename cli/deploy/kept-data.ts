@@ -1,4 +1,4 @@
-/** Refuses plans after which a task or a Compose service would lack its data, wherever the state is. */
+/** Refuses plans after which a task or a Compose service would lack its data or could not read it, wherever the state is. */
 import { basename } from "node:path";
 import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
 import type { VolumeSpec } from "../../lib/contracts/task-spec";
@@ -8,13 +8,15 @@ import {
   type DataLoss,
   dataLosses,
   type DataMount,
-  knownServices,
   lossText,
   missingVariablesText,
   recordedServices,
   type ServiceData,
 } from "../../lib/contracts/data-losses";
+import { databaseOf } from "../../lib/contracts/database-images";
+import { refuseVersions, versionChanges } from "../../lib/contracts/database-versions";
 import { changesOf } from "./summary/changes";
+import { type DataRecords, dataRecordsOf } from "./summary/data-records";
 import type { Answers } from "./summary/declarations";
 import { askMasters } from "./summary/masters";
 import { stoppedBy } from "./summary/tasks";
@@ -22,9 +24,18 @@ import { stoppedBy } from "./summary/tasks";
 /** Whether a deploy installs a task of a cluster. */
 type IsDeployed = (task: string, cluster: string | undefined) => boolean;
 
-/** @throws Error with the ways to go on, if the plan has a loss to which the user has not agreed */
-export async function refuseLostData(planned: PlannedStack, isDeployed?: IsDeployed): Promise<void> {
-  const losses = await lostData(planned, askMasters, isDeployed);
+/** @throws Error with the ways to go on, if the plan has a loss or a version of a database to which the user has not agreed */
+export async function refuseLostData(
+  planned: PlannedStack,
+  isDeployed: IsDeployed = () => true,
+): Promise<void> {
+  const records = await completeRecords(planned, askMasters, isDeployed);
+  refuseVersions(
+    records.flatMap(({ cluster, before, after, known }) =>
+      versionChanges(before, after, known).filter(({ service }) => isDeployed(service.task, cluster)),
+    ),
+  );
+  const losses = lossesIn(records, isDeployed);
   if (losses.length > 0) throw new Error(lossText(losses));
 }
 
@@ -34,23 +45,40 @@ export function hasDataRecord(template: Template): boolean {
 }
 
 /**
- * Compares the records before and after a plan. It asks the masters about deployed services without a record, such as those of
- * another stack.
+ * Compares the records before and after a plan.
  *
- * @throws Error if such a service would lose the values of its secrets
+ * @throws Error if a deployed service without a record would lose the values of its secrets
  */
 export async function lostData(
   planned: PlannedStack,
   ask = askMasters,
   isDeployed: IsDeployed = () => true,
 ): Promise<(DataLoss & { cluster?: string })[]> {
+  return lossesIn(await completeRecords(planned, ask, isDeployed), isDeployed);
+}
+
+function lossesIn(
+  records: readonly DataRecords[],
+  isDeployed: IsDeployed,
+): (DataLoss & { cluster?: string })[] {
+  return records
+    .flatMap(({ cluster, before, after, known }) =>
+      dataLosses(before, after, known).map((loss) => ({ ...loss, cluster })),
+    )
+    .filter(({ task, cluster }) => isDeployed(task, cluster));
+}
+
+/** Asks the masters about deployed services without a record, such as those of another stack. */
+async function completeRecords(
+  planned: PlannedStack,
+  ask: typeof askMasters,
+  isDeployed: IsDeployed,
+): Promise<DataRecords[]> {
   if (planned.plan === undefined) return [];
   const changes = changesOf(planned.plan, planned.template);
-  const losses = [];
+  const records = dataRecordsOf(changes);
   let answers: Answers | undefined;
-  for (const { cluster, ...record } of changes) {
-    const [before, after] = [recordedServices(record.before?.input), recordedServices(record.after?.input)];
-    if (after.length === 0) continue;
+  for (const { cluster, before, after } of records) {
     for (const change of changes.filter((one) => one.cluster === cluster && one.before !== undefined)) {
       const name = stoppedBy(change);
       if (name === undefined || before.some(({ task }) => task === name)) continue;
@@ -60,15 +88,11 @@ export async function lostData(
       const { spec: live, isJob } = answers.get(cluster)?.get(name) ?? {};
       if (live === undefined) continue;
       if (isDeployed(name, cluster)) refuseUnset(live, now);
-      before.push({ ...liveData(name, live, now, after), isJob });
+      const data = { ...liveData(name, live, now, after), isJob };
+      before.push({ ...data, database: databaseOf({ name: live.image ?? "" }, data) });
     }
-    const memory = changes.find(
-      (one) => one.cluster === cluster && one.metadata.remembersData && one.planned.deposed === undefined,
-    );
-    const known = knownServices(record.before?.input, memory?.planned.change.before?.triggers_replace);
-    losses.push(...dataLosses(before, after, known).map((loss) => ({ ...loss, cluster })));
   }
-  return losses.filter(({ task, cluster }) => isDeployed(task, cluster));
+  return records;
 }
 
 /** The parts of a deployed spec that concern its data. */

@@ -8,9 +8,11 @@ import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
 import { findPulls } from "./pull";
+import { checkPulledDatabases } from "./pulled-databases";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
 import { type Change, changesOf, resourcesOf, uploadsAmendments } from "./summary/changes";
+import { askKnownImages } from "./summary/images";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { UnfinishedMoves } from "./unfinished-moves";
 import { refuseRenamedCluster } from "../migration/renamed-cluster";
@@ -73,6 +75,7 @@ export class StackPlanner {
       return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
+    const ofDatabases = checkPulledDatabases(changes, pulled);
     included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
     const added = [
       ...(await this.moves.toReplace(planned)),
@@ -91,8 +94,9 @@ export class StackPlanner {
       ...last,
       pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
       followers: pulled.map((one) => one.followers),
+      knownImages: await askKnownImages(planned, changes),
       pins: pulled.flatMap((one) => one.pins),
-      notes: [last, ...pulled].flatMap((one) => one.notes ?? []),
+      notes: [last, ...pulled].flatMap((one) => one.notes ?? []).concat(ofDatabases),
     };
   }
 

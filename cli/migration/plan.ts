@@ -1,5 +1,7 @@
 /** The plan for one cluster: a pure function of what it has stored, and of the new program. */
 import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
+import { databaseOf } from "../../lib/contracts/database-images";
+import { refuseVersions, versionChanges } from "../../lib/contracts/database-versions";
 import { liveData, refuseUnset } from "../deploy/kept-data";
 import { type ContainerData, containerData, type Copy } from "./container-data";
 import { graceIn, imageIn, memoryIn, dataIn } from "./definitions";
@@ -162,6 +164,15 @@ function movedData(
     } catch (error) {
       refusals.push((error as Error).message);
     }
+  }
+  const withDatabases = before.map((data) => {
+    const old = pairs.find((pair) => pair.old.name === data.task)?.old;
+    return { ...data, database: old && databaseOf({ name: imageIn(old.definition) }, data) };
+  });
+  try {
+    refuseVersions(versionChanges(withDatabases, after));
+  } catch (error) {
+    refusals.push((error as Error).message);
   }
   const removed = inputs.flatMap((input) => recordedServices(input, "removed"));
   const losses = dataLosses(before, after, removed).filter(({ from }) => from !== undefined);

@@ -76,7 +76,8 @@ export interface ComposeApplicationProps {
   readonly dataFolders?: Record<string, string>;
   /**
    * Data without which services may start, as a refused deploy names it. A folder such as `blog-data/volumes/old` stays in its volume,
-   * and a path of a container such as `blog-db:/data` is deleted. Remove the entries after the deploy.
+   * and a path of a container such as `blog-db:/data` is deleted. An entry such as `PostgreSQL 15 in blog-data/volumes/db` states that the folder no longer has
+   * data of that version. Remove the entries after the deploy.
    *
    * @default - a deploy stops if a service would no longer find its data
    */

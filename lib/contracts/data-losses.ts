@@ -19,6 +19,16 @@ export interface DataMount extends DataFolder {
   readonly key?: string;
 }
 
+/** A database server, and the mounted folders with its data. */
+export interface Database {
+  readonly program: string;
+  /** The part of its version that decides the format of the data. Absent if it is not known. */
+  readonly version?: string;
+  readonly folders: readonly DataFolder[];
+  /** Whether its image converts the data of earlier versions. */
+  readonly isConverter?: boolean;
+}
+
 /** Where a service or a job keeps its data. The state has a list of these, so it is a stored format. */
 export interface ServiceData {
   readonly task: string;
@@ -42,6 +52,9 @@ export interface ServiceData {
   readonly abandoned?: readonly string[];
   /** Its variables that are empty or left out, because neither `.env` nor the shell has their values. */
   readonly unset?: readonly string[];
+  readonly database?: Database;
+  /** Only `knownServices` adds this: the last known version on each folder that it has ever had. */
+  readonly writtenDatabases?: readonly Database[];
 }
 
 /** Data that a service would no longer find. */
@@ -84,8 +97,16 @@ export function knownServices(input: unknown, memory?: unknown): ServiceData[] {
     ...recordedServices(input, "removed"),
     ...recordedServices(input),
   ];
-  const latest = new Map(all.map((one) => [one.task, one]));
+  const latest = new Map<string, ServiceData>();
+  for (const one of all) latest.set(one.task, withWrittenDatabases(one, latest.get(one.task)));
   return [...latest.values()].filter(({ mounts, store }) => mounts.length > 0 || store !== undefined);
+}
+
+function withWrittenDatabases(service: ServiceData, earlier: ServiceData | undefined): ServiceData {
+  const { database, writtenDatabases: written = earlier?.writtenDatabases } = service;
+  if (database?.version === undefined) return { ...service, writtenDatabases: written };
+  const others = written?.filter((one) => !sharesData(one, database)) ?? [];
+  return { ...service, writtenDatabases: [...others, database] };
 }
 
 /** The file in the stack's folder through which a run of `check-data` passes those to the new memory. */
@@ -241,7 +262,7 @@ function dataPaths(service: ServiceData): string[] {
 }
 
 /** The mounts of a service, with those that the agent is known to add. */
-function mountsOf(service: ServiceData): DataMount[] {
+export function mountsOf(service: ServiceData): DataMount[] {
   const { mounts, store } = service;
   const ofImage = openImagePaths(service).flatMap((path) =>
     store === undefined ? [] : { ...store, path, folder: store.folder + path },
@@ -250,7 +271,7 @@ function mountsOf(service: ServiceData): DataMount[] {
 }
 
 /** The innermost mount with a path. An image that could not be read may have a `VOLUME` anywhere else. */
-function mountAt(service: ServiceData, path: string): DataMount | undefined {
+export function mountAt(service: ServiceData, path: string): DataMount | undefined {
   if (service.otherPaths.includes(path)) return undefined;
   const [mount] = mountsOf(service)
     .filter((one) => `${path}/`.startsWith(`${one.path}/`))
@@ -263,7 +284,8 @@ function folderAt(mount: DataMount | undefined, path: string): DataFolder | unde
   return { volume: mount.volume, folder: (mount.folder + path.slice(mount.path.length)).replace(/^\//, "") };
 }
 
-function nameOf({ volume, folder }: DataFolder): string {
+/** Its name in messages, in `abandonedData` and in the command `volumes`. */
+export function nameOf({ volume, folder }: DataFolder): string {
   return folder === "" ? volume : `${volume}/${folder}`;
 }
 
@@ -274,6 +296,16 @@ function isSame(one: DataFolder | undefined, other: DataFolder | undefined): boo
 /** Whether `outer` equals or contains `inner`. */
 export function contains(outer: DataFolder, inner: DataFolder): boolean {
   return `${nameOf(inner)}/`.startsWith(`${nameOf(outer)}/`);
+}
+
+/** Whether one of two folders equals or contains the other. */
+export function overlaps(one: DataFolder, other: DataFolder): boolean {
+  return contains(one, other) || contains(other, one);
+}
+
+/** Whether two databases have data in the same place. */
+export function sharesData(one: Database, other: Database): boolean {
+  return one.folders.some((folder) => other.folders.some((second) => overlaps(folder, second)));
 }
 
 /** Whether the command `move-data` can copy the data out of its container. */
@@ -310,7 +342,7 @@ export function lossText(all: readonly DataLoss[]): string {
 }
 
 /** The construct whose properties settle a loss. */
-function ownerOf({ task, application, isTask, isJob }: DataLoss): string {
+export function ownerOf({ task, application, isTask, isJob }: DataLoss | ServiceData): string {
   return isTask ? `the ${isJob ? "job" : "task"} ${task}` : `the ComposeApplication ${application}`;
 }
 

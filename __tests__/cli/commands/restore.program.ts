@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { command, restore } from "../../../cli/commands/restore";
-import { print, progress } from "../../../client/terminal/print";
+import { print, progress, warn } from "../../../client/terminal/print";
 import { eventually, Sandbox, shipped } from "../../rootfs/sandbox";
 import { createQuickRepository, PASSWORD } from "../../support/quick-repository";
 
@@ -120,6 +120,17 @@ it("restores the backup of an earlier release without a question, if a repositor
   store("old");
   await run({ from: box.path("repository") });
   expect([rows(), box.read(IDENTITY)]).toEqual(["old", expect.stringMatching(/ untagged\n$/)]);
+});
+
+it("warns of a mounted folder that the backup lacks", async () => {
+  const volumes = ["rows", "new", "never-used"].map((subPath) => ({ name: "db", path: "/d", subPath }));
+  launcher("status", `echo '${JSON.stringify([{ service: "postgres", task: "p", mesos: [], volumes }])}'`);
+  box.write("home/db/data/new/PG_VERSION", "17");
+  store("old");
+
+  await run({ from: box.path("repository") });
+
+  expect(jest.mocked(warn).mock.calls).toEqual([[expect.stringMatching(/no folder new, so postgres/)]]);
 });
 
 it.each([

@@ -25,7 +25,7 @@ function program(images: Record<string, string>): Template {
 
 const IMAGES = { web: "variable", db: "postgres:16", migrate: "tool:1" };
 const LIVE = program(IMAGES);
-const EDITED = planOf(LIVE, program({ ...IMAGES, db: "postgres:17" }));
+const EDITED = planOf(LIVE, program({ ...IMAGES, db: "postgres:16.4" }));
 const check =
   (plan: TestPlan, options: EditOptions = {}) =>
   () =>
@@ -95,7 +95,7 @@ test("a refused plan stops no task", async () => {
 });
 
 test("move-data edits only the tasks whose data it moves", () => {
-  const both = planOf(LIVE, program({ ...IMAGES, db: "postgres:17", web: "web:2" }));
+  const both = planOf(LIVE, program({ ...IMAGES, db: "postgres:16.4", web: "web:2" }));
 
   expect(check(EDITED, { intended: ["db"] })).not.toThrow();
   expect(check(both, { intended: ["db"] })).toThrow("undeployed edits of web, and");

@@ -12,6 +12,7 @@ import {
   unpackBackup,
 } from "../../../client/cluster/volumes/backups";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
+import { missingFolders } from "../../../client/cluster/volumes/missing-folders";
 import {
   dataBefore,
   isUnfinished,
@@ -29,7 +30,7 @@ import {
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { confirm } from "../../deploy/apply";
-import { COMMAND, print, progress } from "../../../client/terminal/print";
+import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";
@@ -137,6 +138,7 @@ async function putInPlace(
   let outcome = `the data of ${volume.name} is unchanged`;
   try {
     await unpackBackup(cluster, volume, backup);
+    for (const warning of await missingFolders(cluster, volume)) warn(warning);
     await whileStopped(cluster, services, [volume], async () => {
       outcome = `${volume.name} may have the data of the backup already; to be sure, run this command again`;
       if (await switchData(cluster, volume, { kind: "restore" }))

@@ -1,17 +1,37 @@
-import { type Change } from "./changes";
+import { clusterOf } from "../../../client/cluster/deployed-cluster";
+import { askImages } from "../../../client/cluster/image-versions";
+import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
+import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import { type Change, triggersOf } from "./changes";
+import { clustersToAsk } from "./masters";
 import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
 /** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/mesos/workloads/deployment/folder-images.ts`. */
-export function imageItems(changes: readonly Change[]): Summary["images"] {
+export function imageItems(changes: readonly Change[], known: readonly string[] = []): Summary["images"] {
   return changes.flatMap((change) => {
     const { action, address, cluster } = change;
     if (action !== "create" && action !== "replace") return [];
     if (change.metadata.image === undefined) return [];
     const item = { name: change.name.split("/").at(-2) ?? change.name, cluster, addresses: [address] };
     const changed = changedTriggers(change);
-    if (action === "create" || changed.includes("image") || change.isTainted)
+    const isNew = action === "create" || changed.includes("image") || change.isTainted;
+    if (isNew && !known.includes(`${cluster} ${triggersOf(change)[1].image}`))
       return { ...item, action: "build", detail: "" };
-    return { ...item, action: "check", detail: `${whyChecked(changed)}; built only if it is missing` };
+    const reason = isNew ? "the cluster has had this version" : whyChecked(changed);
+    return { ...item, action: "check", detail: `${reason}; built only if it is missing` };
   });
+}
+
+/** The versions that need no build, each like `CLUSTER IMAGE`. It asks only if the plan has a new one, and never fails. */
+export async function askKnownImages(planned: PlannedStack, changes: readonly Change[]): Promise<string[]> {
+  const built = imageItems(changes).filter(({ action }) => action === "build");
+  if (built.length === 0) return [];
+  const answers = clustersToAsk(planned)
+    .filter(({ name }) => built.some(({ cluster }) => cluster === name))
+    .map(async (output) => {
+      const images = await withKeyAgents(clusterOf(output, planned.folder)).then(askImages);
+      return images.flatMap(({ versions }) => versions.map(({ image }) => `${output.name} ${image}`));
+    });
+  return (await Promise.all(answers.map((answer) => answer.catch(() => [])))).flat();
 }

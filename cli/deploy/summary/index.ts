@@ -6,6 +6,7 @@ import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
+import { abandonedFolders, databaseWarnings } from "./data-records";
 import type { Answers } from "./declarations";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
@@ -31,6 +32,8 @@ export interface DeployPlan
   extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
+  /** From `askKnownImages`. */
+  readonly knownImages?: readonly string[];
   /** The services to restart once it is applied. */
   readonly followers?: readonly Followers[];
 }
@@ -42,11 +45,12 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, pulls, pending, access, notes: known = [] }: DeployPlan,
+  { plan = {}, template, pulls, pending, access, notes: known = [], knownImages }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
-  const all = withoutGuards(changesOf(plan, template));
+  const whole = changesOf(plan, template);
+  const all = withoutGuards(whole);
   // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
   const changes = all.filter(({ planned }) => planned.deposed === undefined);
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
@@ -61,9 +65,9 @@ export function summarize(
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
     access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
-    images: imageItems(changes),
+    images: imageItems(changes, knownImages),
     uploads,
-    data: [...storedData(changes, volumes), ...containerData(services, machines)],
+    data: [...storedData(changes, volumes), ...abandonedFolders(whole), ...containerData(services, machines)],
   };
   const openings = openingLines(changes, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
@@ -73,13 +77,17 @@ export function summarize(
     ...items,
     conflicts,
     cost: costOf(all, plan, template),
-    others: all.flatMap(({ address, type, name, action, planned: { deposed } }) => {
+    others: all.flatMap(({ address, type, name, action, cluster, planned: { deposed } }) => {
       if (action === undefined || (listed.has(address) && deposed === undefined)) return [];
-      return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };
+      return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action, cluster };
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
     // The files of services whose changes are pending are meant to be out of date.
-    warnings: [...majorityWarnings(machines), ...(pending?.length ? [] : warnings)],
+    warnings: [
+      ...majorityWarnings(machines),
+      ...databaseWarnings(whole),
+      ...(pending?.length ? [] : warnings),
+    ],
     notes: [...answers]
       .flatMap(([cluster, answer]) =>
         answer === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],

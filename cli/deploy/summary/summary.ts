@@ -92,6 +92,8 @@ export interface OtherResource {
   /** Path of its construct, or else its address without the type. */
   readonly name: string;
   readonly action: ResourceAction;
+  /** Name of the cluster of which it is a part, or on which it runs. */
+  readonly cluster?: string;
 }
 
 /** Something that a plan may change. Without an action, it stays as it is. */

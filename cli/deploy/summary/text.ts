@@ -1,6 +1,7 @@
 import { COMMAND } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
 import { isStepType } from "../../../client/terraform/plan";
+import { plural } from "../../../lib/contracts/plural";
 import { nameList } from "./name-list";
 import type { Cost, Item, OtherResource, ResourceAction, Summary } from "./summary";
 
@@ -95,16 +96,24 @@ function itemRows(section: string, items: readonly Item[], withCluster: boolean)
   });
 }
 
-/** Counts the resources, and names those that go. */
+/** Counts the resources, and names those that go. The steps of a cluster are replaced in most deploys, and would bury the rest. */
 function otherLines(others: readonly OtherResource[], outputsChange: boolean): string[] {
   const counts = Object.entries(PAST).flatMap(([action, past]) => {
     const { length } = others.filter((one) => one.action === action);
     return length === 0 ? [] : `${length} ${past}`;
   });
-  const total = [counts.join(", "), outputsChange ? "outputs change" : ""].filter(Boolean).join("; ");
+  const named = others.filter(({ type, cluster }) => cluster === undefined || !isStepType(type));
+  const steps = others.length - named.length;
+  const remark =
+    steps === others.length
+      ? "only internal steps"
+      : plural(steps, "is an internal step", "are internal steps");
+  const total = [counts.join(", ") + (steps > 0 ? ` (${remark})` : ""), outputsChange ? "outputs change" : ""]
+    .filter(Boolean)
+    .join("; ");
   if (total === "") return [];
   const kinds = ["destroy", "replace", "forget"].flatMap((action) => {
-    const same = others.filter((one) => one.action === action);
+    const same = named.filter((one) => one.action === action);
     const types = [...new Set(same.map(({ type }) => type))].sort(stepsLast);
     return types.map((type) => {
       const names = same

@@ -1,4 +1,4 @@
-/** Refuses a plain apply after which a task would lack its data. It reads the deployed record from the state, whatever the backend. */
+/** Refuses a plain apply after which a task would lack its data, or could not read it. It reads the deployed record from the state, whatever the backend. */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import {
@@ -10,9 +10,11 @@ import {
   recordedServices,
   recordText,
 } from "../../../lib/contracts/data-losses";
+import { refuseVersions, versionChanges, versionWarnings } from "../../../lib/contracts/database-versions";
 import { sha256 } from "../../../lib/contracts/hash";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { pullState } from "./pull-state";
+import { report } from "./report";
 import { isOfCommand, mayBeDestroy, oncePerRun } from "./terraform-run";
 
 type Input = StepInputs["check-data"];
@@ -22,11 +24,11 @@ export async function checkData(input: Input): Promise<void> {
   const { record, id } = input;
   if (id === undefined) {
     if (!isOfCommand() && !mayBeDestroy())
-      await oncePerRun(`data-${record}`, async () => refuseLosses(input, await deployedData(input)));
+      await oncePerRun(`data-${record}`, async () => Boolean(check(input, await deployedData(input))));
     return;
   }
   const deployed = await deployedData(input);
-  if (!isOfCommand()) refuseLosses(input, deployed);
+  if (!isOfCommand()) for (const line of check(input, deployed)) report({ text: `WARNING: ${line}` });
   const file = memoryFile(record, id);
   fs.rmSync(path.dirname(file), { recursive: true, force: true });
   fs.mkdirSync(path.dirname(file), { recursive: true });
@@ -40,10 +42,16 @@ async function deployedData({ record, memory }: Input) {
   return { services: recordedServices(input), known };
 }
 
-function refuseLosses(input: Input, { services, known }: Awaited<ReturnType<typeof deployedData>>): true {
-  const losses = dataLosses(services, recordedServices(declaredInput(input)), known);
+/** @returns the warnings */
+function check(input: Input, { services, known }: Awaited<ReturnType<typeof deployedData>>): string[] {
+  const declared = recordedServices(declaredInput(input));
+  const [versions, losses] = [
+    versionChanges(services, declared, known),
+    dataLosses(services, declared, known),
+  ];
+  refuseVersions(versions);
   if (losses.length > 0) throw new Error(lossText(losses));
-  return true;
+  return versionWarnings(versions);
 }
 
 /** The record of a large stack would not fit into the environment of a step. */

@@ -7,6 +7,7 @@ import type { PlannedService } from "../planning/plan";
 import { find, membersOf } from "../reading/tree";
 import type { VariableUse } from "../reading/used-variables";
 import type { DataMount, ServiceData } from "../../contracts/data-losses";
+import { databaseOf } from "../../contracts/database-images";
 
 /** The entry of a service in the `DataRecord`. */
 export function serviceData(
@@ -20,7 +21,7 @@ export function serviceData(
   const mounts = dataMounts(planned, volume);
   const isMounted = (path: string) => mounts.some((one) => one.path === path);
   const isDeclined = keepImageVolumes === false;
-  return {
+  const data: ServiceData = {
     task: service.taskName,
     isJob,
     mounts,
@@ -33,6 +34,8 @@ export function serviceData(
     ),
     unset: unsetVariables(planned, variables),
   };
+  const postgresPath = service.options.environment?.PGDATA ?? new Map(service.variables).get("PGDATA");
+  return { ...data, database: image && databaseOf({ ...image, postgresPath }, data) };
 }
 
 function dataMounts({ service, mounts }: PlannedService, volume: string): DataMount[] {

@@ -3,6 +3,7 @@
  * too. No obstacle depends on a lookup: one that fails can add a folder, but never takes a service's own away.
  */
 import { posix } from "node:path";
+import type { DatabaseImage } from "../../contracts/database-images";
 import { isKeepable } from "../../contracts/image-settings";
 import {
   becauseOf,
@@ -13,6 +14,7 @@ import {
 } from "../../mesos/workloads/image-volumes/store";
 import { withUndeclaredData } from "../../mesos/workloads/image-volumes/undeclared-data";
 import {
+  databaseImageOf,
   type ImageUse,
   isCache,
   isIdle,
@@ -50,8 +52,8 @@ export interface MountedService {
   readonly imageVolumes?: PlannedImageVolumes;
   /** If it has no such folder, the paths of its image's `VOLUME` that need none. */
   readonly disposable?: readonly string[];
-  /** The known paths of its image's `VOLUME`, and whether it may have others. */
-  readonly image?: { readonly paths: readonly string[]; readonly isUnread: boolean };
+  /** The known paths of its image's `VOLUME`, whether it may have others, and the signs of a database. */
+  readonly image?: DatabaseImage & { readonly paths: readonly string[]; readonly isUnread: boolean };
 }
 
 /** The application's volume: the user's, one that the cluster can add, or none. */
@@ -87,7 +89,11 @@ export function withImageVolumes<Planned extends MountedService>(
     const use = useOf(mounted, uses);
     const imageVolumes = planOwn(mounted, use, source, lenders.has(planned.service.name));
     const { volumes, unread } = use.configuration;
-    const image = { paths: volumes.filter(isKeepable), isUnread: unread !== undefined };
+    const image = {
+      ...databaseImageOf(use),
+      paths: volumes.filter(isKeepable),
+      isUnread: unread !== undefined,
+    };
     const disposable = imageVolumes ? undefined : disposablePaths(mounted, use);
     done.set(planned, {
       result: { ...mounted, imageVolumes, disposable, image },

@@ -1,3 +1,4 @@
+import { isStepType } from "../../../../client/terraform/plan";
 import { changesOf } from "../../../../cli/deploy/summary/changes";
 import { TerraformVariable } from "cdktf";
 
@@ -99,7 +100,8 @@ describe("on AWS", () => {
         .flatMap(({ address, metadata }) => (metadata.isGuard ? [] : address))
         .sort(),
     );
-    for (const { type } of others) expect(textOf(plan)).toContain(`destroy  ${type} `);
+    for (const { type } of others.filter((one) => !isStepType(one.type)))
+      expect(textOf(plan)).toContain(`destroy  ${type} `);
     expect(warnings).toEqual([]);
   });
 

@@ -110,10 +110,7 @@ test("a rename may be an outage, and a database without a volume loses its data"
     "  Services  remove    web    renamed to cache",
     "            start     cache  renamed from web, 1 replica; the old one serves meanwhile if it can",
     "  Data      may lose  web    has no volume, so its data is lost when its task stops",
-    "  Other     1 updated, 3 replaced",
-    ...["Links", "Master1", "Master2"].map(
-      (id) => `            replace  null_resource  Cluster/Launcher/${id}`,
-    ),
+    "  Other     1 updated, 3 replaced (only internal steps)",
   ]);
 });
 
@@ -253,6 +250,12 @@ test("an image from a folder is built, and is the reason for the restart", () =>
       "may-restart web: undoes a rollback, if there was one; rolling",
     ]);
     expect(itemsOf(plan, "images")).toEqual(["build site"]);
+    const [{ cluster = "" } = {}] = summaryOf(plan).images;
+    const [, image] = / to (\S+),/.exec(itemsOf(plan, "services").join()) ?? [];
+    const returning = { ...plan, knownImages: [`${cluster} ${image}`] };
+    expect(itemsOf(returning, "images")).toEqual([
+      expect.stringMatching(/^check site: .* only if it is missing/),
+    ]);
     expect(services(first, version("2", { cpus: 0.7 }))).toEqual([
       expect.stringMatching(/^restart web: image from .*, cpus from 0.2 to 0.7; rolling$/),
     ]);

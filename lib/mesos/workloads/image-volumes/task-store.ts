@@ -2,11 +2,12 @@
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import type { ServiceData } from "../../../contracts/data-losses";
+import { type DatabaseImage, databaseOf } from "../../../contracts/database-images";
 import { PropertyError, ValidationError } from "../../../errors";
 import { isUnitTest } from "../../../private/unit-test";
 import { Launcher } from "../deployment/launcher";
 import { readDockerfile } from "../images/dockerfile";
-import { lookUpImages, type ImageSource } from "../images/lookup/image-sources";
+import { type ImageSource, lookUpImages, nameOfSource } from "../images/lookup/image-sources";
 import { ImageCatalog } from "../images/lookup/image-catalog";
 import { ImageFolder } from "../images/task-image";
 import type { MesosTaskProps } from "../task-properties/mesos-task-props";
@@ -25,7 +26,7 @@ import {
   storeRules,
 } from "./store";
 import { withUndeclaredData } from "./undeclared-data";
-import { type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
+import { databaseImageOf, type ImageUse, isCache, isIdle, knownVolumes } from "./volume-contents";
 import { invalid, shown } from "../../../private/value-checks";
 
 /**
@@ -42,7 +43,9 @@ export function withImageVolumes(
   isJob?: true,
 ): CompleteTask {
   if (task.keepImageVolumes === false) {
-    if (!task.isPlainMesos) record(scope, task, undefined, { isJob, imagePaths: [], declined: [""] });
+    if (task.isPlainMesos) return task;
+    const name = nameOfSource(sourceOf(given));
+    record(scope, task, undefined, { isJob, imagePaths: [], declined: [""] }, { name });
     return task;
   }
   const use = withUndeclaredData({ ...imageUse(scope, given), isJob }, mountedPaths(task));
@@ -66,7 +69,7 @@ export function withImageVolumes(
   const unkept =
     store === undefined ? unmounted : [...idle, ...known.filter((path) => isInVolume(task, path))];
   const imagePaths = known.filter((path) => !unkept.includes(path));
-  record(scope, task, store, { isJob, imagePaths, isUnread: store && isUnknown(use) });
+  record(scope, task, store, { isJob, imagePaths, isUnread: store && isUnknown(use) }, databaseImageOf(use));
   return {
     ...task,
     // With a read-only root, it can write to no other folder.
@@ -78,13 +81,15 @@ export function withImageVolumes(
   };
 }
 
-function imageUse(
-  scope: Construct,
-  { cluster, image, shellCommand, command, args = [] }: MesosTaskProps,
-): ImageUse {
+function sourceOf({ cluster, image }: MesosTaskProps): ImageSource {
   const folder = ImageFolder.of(image);
   const dockerfile = folder && Launcher.of(cluster).folderImages?.dockerfileOf(folder);
-  const source: ImageSource = folder ? readDockerfile(dockerfile ?? "", folder.options) : image;
+  return folder ? readDockerfile(dockerfile ?? "", folder.options) : image;
+}
+
+function imageUse(scope: Construct, props: MesosTaskProps): ImageUse {
+  const { shellCommand, command, args = [] } = props;
+  const source = sourceOf(props);
   const catalog = ImageCatalog.ofProject(scope);
   const use = lookUpImages([source], catalog)(source);
   catalog.save();
@@ -189,6 +194,7 @@ function record(
   task: CompleteTask,
   mount: TaskVolume | undefined,
   image: Pick<ServiceData, "isJob" | "imagePaths" | "isUnread" | "declined">,
+  program: DatabaseImage,
 ): void {
   const { services } = DataRecord.of(Launcher.of(task.cluster));
   const key = storeFolder(task.taskName);
@@ -212,7 +218,7 @@ function record(
       `'dataFolders' must give each task a folder of its own, got "${store?.folder}" for ${rival.task} too; ` +
         `give the newer task another one, as in { "${key}": "${key}-2" }`,
     );
-  services.set(task.taskName, {
+  const data: ServiceData = {
     task: task.taskName,
     isTask: true,
     mounts: programMounts(task.volumes),
@@ -220,5 +226,7 @@ function record(
     ...image,
     otherPaths: otherPathsOf(task),
     abandoned: task.abandonedData,
-  });
+  };
+  const database = databaseOf({ ...program, postgresPath: task.environment?.PGDATA }, data);
+  services.set(task.taskName, { ...data, database });
 }

@@ -1,4 +1,5 @@
 /** Which `VOLUME` of an image has data, and the paths of well-known images that cannot be read. */
+import type { DatabaseImage } from "../../../contracts/database-images";
 import { isKeepable, isTemporary } from "../../../contracts/image-settings";
 import type { FoundImage } from "../images/lookup/image-sources";
 
@@ -35,6 +36,11 @@ export function knownVolumes(use: ImageUse): string[] {
 function usualVolumes(use: ImageUse): readonly string[] {
   const paths = WELL_KNOWN.find(([name]) => name.test(programOf(use)))?.[1] ?? [];
   return use.isJob && paths.includes(POSTGRES) ? [POSTGRES, `${POSTGRES}/data`] : paths;
+}
+
+/** The facts by which the record of data recognizes a database. */
+export function databaseImageOf({ name, words, configuration }: ImageUse): DatabaseImage {
+  return { name, words, postgresMajor: configuration.postgresMajor, isMissing: configuration.isMissing };
 }
 
 /** Whether the container leaves nothing at this `VOLUME` that its next start could need. */

@@ -190,8 +190,8 @@ export interface ContainerOptions
    */
   readonly dataFolders?: Record<string, string>;
   /**
-   * Data of its volumes or its image's `VOLUME` without which it may start, as a refused deploy names it. Remove the entries after the
-   * deploy.
+   * Data of its volumes or its image's `VOLUME` without which it may start, as a refused deploy names it. An entry such as
+   * `PostgreSQL 15 in data` states that the volume no longer has data of that version. Remove the entries after the deploy.
    *
    * @default - a deploy stops if it would no longer find that data
    */

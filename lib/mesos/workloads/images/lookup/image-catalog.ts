@@ -15,6 +15,7 @@ import {
   readConfiguration,
   textOf,
   unread,
+  withPostgresMajor,
 } from "./image-configuration";
 import { fullName, parseImageName } from "../../../../contracts/image-name";
 import { storedImages, storedLogin } from "./local-builders";
@@ -197,6 +198,7 @@ export class ImageCatalog {
         {
           ...configurationOf(volumes, ports),
           ...(addsVolumes === true && { addsVolumes }),
+          ...withPostgresMajor(objectOf(entry).postgresMajor),
           ...(isLocal === true && { isLocal }),
         },
       ];

@@ -1,7 +1,7 @@
 import { objectOf, parsed } from "../../../../contracts/attempt";
 import { volumePaths } from "../../../../contracts/image-settings";
 
-/** The parts of an image's configuration that the plan needs. They include no variables, which may be secret. */
+/** The parts of an image's configuration that the plan needs. They include no other variable than `PG_MAJOR`, because those may be secret. */
 export interface ImageConfiguration {
   /** The absolute paths of its `VOLUME`, sorted. */
   readonly volumes: readonly string[];
@@ -9,6 +9,8 @@ export interface ImageConfiguration {
   readonly ports: readonly number[];
   /** Whether it has an `ONBUILD VOLUME`, which applies to images that are built from it. */
   readonly addsVolumes?: boolean;
+  /** The major version of PostgreSQL, which the official image and all that start from it have in `PG_MAJOR`. */
+  readonly postgresMajor?: string;
   /** Whether it comes from a builder on this computer, because the registry did not give it. */
   readonly isLocal?: boolean;
   /** The reason why the lists may be incomplete, as a clause. It quotes nothing, because names may come from `.env`. */
@@ -42,12 +44,19 @@ export function configurationOf(
  * @see https://github.com/moby/docker-image-spec/blob/v1.3.1/spec.md
  */
 export function readConfiguration(config: unknown): ImageConfiguration {
-  const { Volumes, ExposedPorts, OnBuild } = objectOf(config);
+  const { Volumes, ExposedPorts, OnBuild, Env } = objectOf(config);
   const addsVolumes = Array.isArray(OnBuild) && OnBuild.some((line) => /^\s*VOLUME\s/i.test(textOf(line)));
+  const major = (Array.isArray(Env) ? Env : []).map(textOf).find((one) => one.startsWith("PG_MAJOR="));
   return {
     ...configurationOf(Object.keys(objectOf(Volumes)), Object.keys(objectOf(ExposedPorts))),
     ...(addsVolumes && { addsVolumes }),
+    ...withPostgresMajor(major?.slice("PG_MAJOR=".length)),
   };
+}
+
+/** The member `postgresMajor`, if a value is a version. */
+export function withPostgresMajor(value: unknown): Pick<ImageConfiguration, "postgresMajor"> {
+  return /^\d\d?(?:\.\d)?$/.test(textOf(value)) ? { postgresMajor: textOf(value) } : {};
 }
 
 /** A JSON value that is a text, or else an empty text. */

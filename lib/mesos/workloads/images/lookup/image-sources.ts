@@ -1,7 +1,7 @@
 /** The configuration of an image, also of one that is yet to be built. */
 import type { DockerfileImage } from "../dockerfile";
 import type { ImageCatalog } from "./image-catalog";
-import { configurationOf, type ImageConfiguration, unread } from "./image-configuration";
+import { configurationOf, type ImageConfiguration, unread, withPostgresMajor } from "./image-configuration";
 
 /** The name of an image, or its Dockerfile; `undefined` for a Dockerfile that cannot be read. */
 export type ImageSource = string | DockerfileImage | undefined;
@@ -19,16 +19,20 @@ export function lookUpImages(
   sources: readonly ImageSource[],
   catalog: ImageCatalog,
 ): (source: ImageSource) => FoundImage {
-  const nameOf = (source: ImageSource) => (typeof source === "string" ? source : (source?.base ?? ""));
   const found = catalog
-    .read(sources.map(nameOf).filter((name) => name !== "" && name !== "scratch"))
+    .read(sources.map(nameOfSource).filter((name) => name !== "" && name !== "scratch"))
     .set("scratch", configurationOf([], []));
   return (source) => {
-    const name = nameOf(source);
+    const name = nameOfSource(source);
     const named = found.get(name) ?? unread("its Dockerfile names no known base image");
     const configuration = typeof source === "object" ? built(source, named) : named;
     return { name, isBuilt: typeof source !== "string", configuration };
   };
+}
+
+/** The name of an image, or of its base image; empty if that is not known. */
+export function nameOfSource(source: ImageSource): string {
+  return typeof source === "string" ? source : (source?.base ?? "");
 }
 
 function built(
@@ -38,6 +42,7 @@ function built(
   const depends = unknownVolumes.length > 0 || base.addsVolumes;
   return {
     ...configurationOf([...base.volumes, ...volumes], [...base.ports, ...exposed]),
+    ...withPostgresMajor(base.postgresMajor),
     unread: base.unread ?? (depends ? "only the build determines it" : undefined),
   };
 }
