@@ -153,7 +153,11 @@ if (require.main === module) {
     bundle(PROGRAMS, join(folder, "../../machine/bundles"), true);
     // Apart, because routers get all of that folder.
     bundle(
-      { upload: "machines/agent/uploads/main.ts", copy: "machines/agent/copy/main.ts" },
+      {
+        upload: "machines/agent/uploads/main.ts",
+        copy: "machines/agent/copy/main.ts",
+        "stored-data": "machines/agent/stored-data/main.ts",
+      },
       join(folder, "../../machine/upload-bundle"),
       true,
     );

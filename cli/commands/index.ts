@@ -28,11 +28,12 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["start", "cluster", "Start stopped services"],
     ["kill", "cluster", "Send a signal to services"],
     ["connect", "cluster", "Forward a local port to a service"],
-    ["images", "cluster", "List the versions of images"],
+    ["images", "cluster", "List the versions of your container images"],
     ["rollback", "cluster", "Return to an earlier version of an image"],
   ],
   Data: [
     ["cp", "cluster", "Copy files to or from a container or a volume"],
+    ["volumes", "cluster", "List the data on the agents, and delete unused data"],
     ["backup", "cluster", "Back up volumes"],
     ["restore", "cluster", "Restore a volume from a backup"],
     ["recover", "cluster", "Set up a lost server again, and restore its volumes"],
@@ -57,7 +58,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["accept-host-key", "cluster", "Trust the new SSH host key of a machine"],
     ["lost-machines", "cluster", "Find machines on AWS that Terraform does not know"],
     ["save-artifacts", "cluster", "Save Mesos and Weave, for machines that you add later"],
-    ["image", "project", "Build a machine image, so that machines boot faster"],
+    ["image", "project", "Build an AMI for AWS, so that machines boot faster"],
   ],
   "Checks and tests": [
     ["compose", "project", "Check whether a Compose file can run"],

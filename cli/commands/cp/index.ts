@@ -1,5 +1,4 @@
-import { join } from "node:path";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { Command } from "commander";
 import type { Flags } from "../../../machines/agent/copy/messages";
 import type { Context } from "../../../machines/agent/copy/system/local-end";
@@ -11,9 +10,9 @@ import { COMMAND, progress, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { onEndSignals } from "../../../client/terminal/interrupt";
 import type * as Copy from "../../../machines/agent/copy/main";
-import { findOrigin } from "../../new-project/packages";
 import { Meter } from "./meter";
 import { endsOf } from "./places";
+import { agentProgramFile } from "./program";
 import { type Choice, remotesOf } from "./remotes";
 
 const HELP = `
@@ -104,13 +103,8 @@ async function copy(
   if (!options.quiet) progress(`copied ${meter.amount} ${isUpload ? "to" : "from"} ${names}`);
 }
 
-/** Loads the bundle of `machines/agent/copy`, which comes with the library. `program` is its text. */
+/** Loads the bundle of `machines/agent/copy`. `program` is its text. */
 export function loadProgram(): typeof Copy & { readonly program: Buffer } {
-  const { library } = findOrigin();
-  const bundler = join(library, "machines/bundle.js");
-  const built = existsSync(bundler)
-    ? (require(bundler) as { builtFolder(): string }).builtFolder()
-    : join(library, "lib");
-  const file = join(built, "machine/upload-bundle/copy.js");
+  const file = agentProgramFile("copy");
   return { ...(require(file) as typeof Copy), program: readFileSync(file) };
 }

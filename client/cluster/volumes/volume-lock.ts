@@ -12,7 +12,7 @@ import type { DeployedVolume } from "./deployed-volumes";
 import { type HeldVolume, startLockSession } from "./volume-data";
 
 /** The name of an operation in messages. */
-export type OperationKind = "backup" | "restore" | "recovery" | "move";
+export type OperationKind = "backup" | "restore" | "recovery" | "move" | "deletion";
 
 /** How often the session hears from this process, in milliseconds. It gives the lock up after two silent minutes. */
 const ALIVE_MS = 20_000;

@@ -23,6 +23,8 @@ export interface ReportRequests {
   "describe-task": { params: { task: string }; result: { tcpPorts: number[]; variables: string[] } };
   /** The commands of the jobs that back up the volume in a folder, with the values of their secrets. */
   "backup-jobs": { params: { folder: string }; result: BackupCommand[] };
+  /** The paths on agents that the services and jobs of all stacks need. `damaged` names those whose paths are not known. */
+  "volume-uses": { params: None; result: { uses: VolumeUse[]; damaged: string[] } };
   /** The HTTP health check of each service that has one and has not completed, by its name in the cluster. */
   "health-checks": { params: None; result: { service: string; port: number; path?: string }[] };
   /** Measures the tasks on all agents for two seconds. `silent` has the addresses of those that do not answer. */
@@ -47,6 +49,14 @@ export interface KnownImages {
   readonly failed: readonly string[];
   /** The earlier versions for which the builder made the same image as for a wanted one. */
   readonly same: readonly string[];
+}
+
+/** A path on an agent that a service or a job needs, even while it is stopped. */
+export interface VolumeUse {
+  readonly name: string;
+  readonly path: string;
+  /** With `rollback`, it is a mount of a version to which an update may return. A `repository` has the backups of the job. */
+  readonly purpose: "mount" | "rollback" | "repository";
 }
 
 /** The command of a backup job. */

@@ -21,6 +21,7 @@ import { events, faults, startLog } from "../commands/reports/records";
 import { statusRequest } from "../commands/reports/status";
 import { taskLog } from "../commands/reports/task-log";
 import { usage } from "../commands/reports/usage";
+import { volumeUses } from "../commands/reports/volume-uses";
 import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
 import { dropFormerLinks } from "../commands/services/amend-services";
 import { pauseService, restartReplica, resumeService } from "../commands/services/by-hand";
@@ -98,4 +99,5 @@ export const HANDLERS: Handlers<Requests> = {
   "start-log": startLog,
   status: statusRequest,
   usage,
+  "volume-uses": volumeUses,
 };

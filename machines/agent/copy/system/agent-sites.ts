@@ -110,12 +110,12 @@ function openRoot(root: string, gone: string): Pick<AgentSite, "tree" | "confirm
   return { tree: new AgentTree(descriptor), confirm };
 }
 
-function originOnAgent(folder: string): string {
+export function originOnAgent(folder: string): string {
   return originOf(bytesOf(fs.realpathSync(folder)).slice(1), mountsOf("/proc/self"));
 }
 
 /** The mounted paths of a volume. Unlike the launcher's list, it has those of jobs, and of tasks that are still ending. */
-function mountedIn(volume: string, counts: (mount: Mount) => boolean): string[] {
+export function mountedIn(volume: string, counts: (mount: Mount) => boolean): string[] {
   const origins = new Set<string>();
   for (const id of fs.readdirSync("/proc").filter((name) => /^\d+$/.test(name)))
     for (const mount of unlessEnded(() => mountsOf(`/proc/${id}`)) ?? [])
@@ -123,7 +123,7 @@ function mountedIn(volume: string, counts: (mount: Mount) => boolean): string[] 
   return [...origins].flatMap((one) => moved(one, volume) ?? []);
 }
 
-function mountsOf(process: string): Mount[] {
+export function mountsOf(process: string): Mount[] {
   return mountsIn(fs.readFileSync(`${process}/mountinfo`, "latin1"));
 }
 

@@ -185,7 +185,7 @@ export function lacksData(folder: string): boolean {
 }
 
 /** The lock lasts until the returned descriptor is closed, or this process ends. */
-function lock(folder: string): number {
+export function lock(folder: string): number {
   const descriptor = fs.openSync(folder, "r");
   execFileSync("flock", ["3"], { stdio: ["ignore", "ignore", "pipe", descriptor] });
   return descriptor;

@@ -1,0 +1,13 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { findOrigin } from "../../new-project/packages";
+
+/** The bundle of a folder of `machines/agent` that a command sends to agents. It comes with the library. */
+export function agentProgramFile(name: "copy" | "stored-data"): string {
+  const { library } = findOrigin();
+  const bundler = join(library, "machines/bundle.js");
+  const built = existsSync(bundler)
+    ? (require(bundler) as { builtFolder(): string }).builtFolder()
+    : join(library, "lib");
+  return join(built, `machine/upload-bundle/${name}.js`);
+}
