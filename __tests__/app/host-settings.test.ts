@@ -98,7 +98,7 @@ describe("context.hosts", () => {
   });
 
   it("fits the shop on agents of the documented size, but not on smaller ones", () => {
-    const manual = readFileSync(join(__dirname, "../../docs/own-hosts.md"), "utf8");
+    const manual = readFileSync(join(__dirname, "../../docs/reference/sock-shop.md"), "utf8");
     const find = (pattern: RegExp) => (pattern.exec(manual) ?? []).slice(1).map(Number);
     const [cpus = 0] = find(/^\| processors \| 1 for the master, (\d+) for each agent \|$/m);
     const [gigabytes = 0] = find(/^\| memory \| 1 GB for the master, (\d+) GB for each agent \|$/m);

@@ -16,7 +16,8 @@ const COMMANDS: Advice = [
   ["kill pause", `To stop a service, run: ${NPX} stop SERVICE`],
   ["unpause", `To start a service, run: ${NPX} start SERVICE`],
   ["rm", "To remove a service, delete it from the Compose file or your program, and deploy."],
-  ["ls port volumes", `To see the services, volumes, routes and ports, run: ${NPX} status`],
+  ["ls port", `To see the services, volumes, routes and ports, run: ${NPX} status`],
+  ["volume", `To list or delete the data of volumes, run: ${NPX} volumes`],
   ["attach", `To follow a service's output, run: ${NPX} logs --follow SERVICE`],
   ["version", `To see the version, run: ${NPX} --version`],
 ];

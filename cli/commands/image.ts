@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { loginEnvironment } from "../../client/cluster/aws-cli";
 import { skipSynthOption } from "../command-line/deploy-options";
@@ -9,6 +10,8 @@ import { providerSettings } from "../../client/terraform/provider-settings";
 import { makeImage } from "../machine-image/make-image";
 
 const HELP = `
+This is about machines on AWS. For the images of your containers, use images.
+
 It starts a machine in your AWS account, installs the programs of masters and agents, and makes an image of it. At the end only the
 image is left, which costs about $0.10 a month. This takes about ten minutes.
 
@@ -21,6 +24,9 @@ Exit codes:
 
 Example:
   $ npx ${COMMAND} image --region eu-west-1`;
+
+/** The subcommands of `docker image`. */
+const DOCKER_WORDS = "build history inspect list ls prune pull push rm tag".split(" ");
 
 const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
 
@@ -45,6 +51,10 @@ export const command: Command = new Command("image")
   .action(image);
 
 async function image(folder: string, { name, skipSynth, region: given, subnet }: Options): Promise<void> {
+  if (DOCKER_WORDS.includes(folder) && !existsSync(folder))
+    command.error(
+      `error: image builds an AMI for AWS. For the images of your containers, run: npx ${COMMAND} images`,
+    );
   synthesizeFor(folder, { skipSynth });
   const stack = readStack(folder);
   const provider = providerSettings(stack, masterOf(stack).address);

@@ -52,6 +52,10 @@ describe("the command image", () => {
     });
   });
 
+  it("names the command images for a subcommand of docker image", () => {
+    expect(run({}, "ls")).toMatchObject({ status: 1, stderr: expect.stringMatching(/run: npx \S+ images/) });
+  });
+
   it("fails if Packer fails", () => {
     expect(run({ PACKER_FAILS: "1" }, directory)).toMatchObject({
       status: 1,

@@ -83,8 +83,7 @@ async function events(
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time, service = "" }: ClusterEvent) =>
     time >= (since ?? 0) && (names.length === 0 || names.includes(service));
-  // as in status, scripts get the addresses
-  const machines = process.stdout.isTTY ? namesByAddress(cluster) : undefined;
+  const machines = namesByAddress(cluster);
   const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)

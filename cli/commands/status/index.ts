@@ -6,7 +6,7 @@ import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/clu
 import { askAny } from "../../../client/cluster/launcher";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
-import { shownNames, withAgentNames } from "../../../client/cluster/nodes";
+import { namesByAddress, shownNames, withAgentNames } from "../../../client/cluster/nodes";
 import { askReplicas, type ReplicaStatus, isHealthy } from "../../../client/cluster/replicas";
 import { type PortState, portStates, portTable } from "../../../client/cluster/published-ports";
 import {
@@ -25,9 +25,10 @@ import {
   volumeTable,
 } from "../../../client/cluster/volumes/volume-states";
 import { clusterHelp } from "../../command-line/help";
+import { nameList } from "../../deploy/summary/name-list";
 import { migrationAdvice } from "../../migration/old-commands";
 import { refuseWhileHalted } from "../../migration/old-commands-status";
-import { COMMAND, printReport, type Report, warn } from "../../../client/terminal/print";
+import { COMMAND, printReport, progress, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
 import { FAULT_WORDS, protectionRemarks, SCRIPT_WORDS, statusLines, TERMINAL_WORDS } from "./status-table";
 import { askUsage, usageLines } from "./usage";
@@ -118,12 +119,19 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
     });
   await refuseWhileHalted(cluster);
   if (cluster.migration) warn(migrationAdvice(cluster));
+  if (WORDS === SCRIPT_WORDS && process.stderr.isTTY && !json && !jobs) progress(addressLegend(cluster));
   await show();
   while (watch === true) {
     await sleep(WATCH_MS);
     // a master that boots or is replaced will answer again
     await show().catch(({ message }: Error) => warn(message));
   }
+}
+
+/** The table in a pipe must keep its addresses. This line reaches only a person who has typed that pipe. */
+function addressLegend(cluster: DeployedCluster): string {
+  const names = [...namesByAddress(cluster)].map(([address, name]) => `${address} is ${name}`);
+  return `in a pipe, status shows addresses, and ps shows names: ${nameList(names)}`;
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
