@@ -8,11 +8,11 @@ import { RegistryServer } from "../rootfs/registry-server";
 import { writeProject } from "./projects";
 
 const CONFIG = {
-  Env: ["KEY=canary"],
+  Env: ["KEY=canary", "PG_MAJOR=17"],
   Volumes: { "/data/": {} },
   ExposedPorts: { "80/tcp": {}, "53/udp": {} },
 };
-const FOUND = { volumes: ["/data"], ports: [80] };
+const FOUND = { volumes: ["/data"], ports: [80], postgresMajor: "17" };
 
 const servers: RegistryServer[] = [];
 afterAll(() => Promise.all(servers.map((server) => server.close())));
@@ -78,6 +78,21 @@ it("reads images from registries and a builder, and later from the project's rec
   await basic.close();
   open.store({ config: { digest: open.store({ config: {} }) } }, undefined, "2");
   expect(await read()).toMatchObject(expected);
+});
+
+it("reads the version of PostgreSQL in the digests of a pull", async () => {
+  const server = await registry();
+  const digests = [CONFIG, {}].map((config) =>
+    server.store({ config: { digest: server.store({ config }) } }),
+  );
+  const images = digests.map((digest) => `${server.host}/org/app:latest@${digest}`);
+  const file = join(__dirname, "../../cli/deploy/pulled-databases.ts");
+  const script = "JSON.stringify(require(process.argv[1]).askForMajors(process.argv.slice(2)))";
+
+  const args = ["--require", "tsx/cjs", "--print", script, file, ...images];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { env: { PATH: process.env.PATH } });
+
+  expect(JSON.parse(stdout)).toEqual(["17", null]);
 });
 
 it("waits only once for a registry that does not answer, however many tasks ask", () => {

@@ -50,7 +50,7 @@ function declaredDatabase(changes: readonly Change[], name: string, cluster?: st
 }
 
 /** As a synth does. Most deploys never load that code. */
-function askForMajors(images: readonly string[]): (string | undefined)[] {
+export function askForMajors(images: readonly string[]): (string | undefined)[] {
   const { env } = process;
   if (env.CDKTF_MESOS_IMAGE_LOOKUP === "off") return [];
   const { askRegistry } = require("../../lib/mesos/workloads/images/lookup/registry") as typeof Registry;
