@@ -2,6 +2,7 @@
 import { type Database, type DataMount, mountAt, type ServiceData } from "./data-losses";
 import { parseImageName } from "./image-name";
 
+/** The `program` of a `Database` whose versions are refused. */
 export const POSTGRESQL = "PostgreSQL";
 
 /** The facts about a container that show which database it runs. */
