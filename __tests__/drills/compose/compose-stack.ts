@@ -12,6 +12,7 @@ import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts"
 import { takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../harness";
+import { type Shell, shellOf } from "../rented/shell";
 import { request } from "../routes/request";
 import { writeApplications } from "./application-folders";
 import { APPLICATIONS, type Declared } from "./declared";
@@ -33,7 +34,7 @@ export class ComposeStack {
     const project = await startProject({ folderImages: { build: true, print } });
     useProgram(project, "compose");
     changeContext(project, { labCompose: { ...addressesByRole(hosts), folder } satisfies Declared });
-    return new ComposeStack(project, hosts, folder, passwords);
+    return new ComposeStack(project, hosts, folder, passwords, shellOf(project, print));
   }
 
   public readonly cluster: LabCluster;
@@ -45,6 +46,7 @@ export class ComposeStack {
     private readonly hosts: readonly PlainHost[],
     public readonly folder: string,
     private readonly passwords: readonly string[],
+    public readonly type: Shell,
   ) {
     this.cluster = new LabCluster(project.account);
   }
@@ -88,6 +90,13 @@ export class ComposeStack {
       await request(`${url}/${notes.at(-1)}`, { connect, body: "" });
       await untilListed();
     }
+  }
+
+  /** The names of the data that the command `volumes` lists as unused. */
+  public async unusedData(): Promise<string[]> {
+    const output = await this.type("cdktf-mesos volumes --json");
+    const listed = JSON.parse(output.slice(output.search(/^\[/m))) as { name: string; isUnused: boolean }[];
+    return listed.filter(({ isUnused }) => isUnused).map(({ name }) => name);
   }
 
   public async destroy(): Promise<void> {

@@ -12,8 +12,9 @@ import { reboot } from "../recovery/recoveries";
 import { runScript } from "../lab-cluster";
 import { describeCluster, lab } from "../harness";
 import { buildImages } from "../images/image-layout";
-import { hubName, IMAGES } from "./images";
+import { composeImages, hubName } from "./images";
 import { ComposeStack } from "./compose-stack";
+import { upgradePostgres } from "./postgres-upgrade";
 
 describeCluster(
   {
@@ -21,7 +22,9 @@ describeCluster(
     masters: 1,
     agents: 2,
     machines: lab({
-      prepare: async ({ source, print }) => ({ images: await buildImages(IMAGES, source, print, hubName) }),
+      prepare: async ({ source, print }) => ({
+        images: await buildImages(composeImages(), source, print, hubName),
+      }),
     }),
     start: ComposeStack.start,
     deploy: {
@@ -45,6 +48,12 @@ describeCluster(
       { lasting: true },
     );
     drill("compose-removed", "a database is removed, and added again", removeAndAdd);
+    drill(
+      "compose-postgresql",
+      "the manual's upgrade from PostgreSQL 15 to 17 keeps every row, and so does its way back",
+      upgradePostgres,
+      { lasting: true },
+    );
     drill("compose-reboot", "the agent with the data reboots", (stack) =>
       reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
     );
@@ -111,6 +120,7 @@ async function removeAndAdd(stack: ComposeStack): Promise<void> {
   const [, name] = /depends_on: \[(\w+)\]/.exec(whole) ?? [];
   const withoutDatabase = whole.replace(/ +depends_on:[^]*\n(?=volumes:)/, "");
   await changeBlog(stack, () => withoutDatabase, [`blog-${name}`]);
+  expect(await stack.unusedData()).toContain("blog-data/volumes/database");
   await changeBlog(stack, () => whole, []);
 }
 

@@ -4,6 +4,8 @@ import type { HostAddresses } from "../hosts/host-stack";
 export interface Declared extends HostAddresses {
   /** It has a folder for each application. */
   readonly folder: string;
+  /** That of the application `wiki`. */
+  readonly abandonedData?: string[];
 }
 
 /** An application, with the route `/NAME`. */

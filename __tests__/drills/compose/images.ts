@@ -1,3 +1,5 @@
+import { dirname } from "node:path";
+import { fromConda } from "../../support/conda";
 import { APP_IMAGES, taskNameOf } from "../images/app-images";
 import type { BuiltImage } from "../images/image-layout";
 
@@ -13,11 +15,28 @@ export const NOTES: BuiltImage = {
   },
 };
 
-/** The images that the Compose files name. */
-export const IMAGES: readonly BuiltImage[] = [
-  NOTES,
-  ...APP_IMAGES.filter((image) => ["postgres", "redis", "nginx"].includes(taskNameOf(image))),
-];
+/** The images that the Compose files name. PostgreSQL 15 is Debian's, and 17 comes from conda-forge. */
+export function composeImages(): BuiltImage[] {
+  const [postgres, ...others] = ["postgres", "redis", "nginx"].map(
+    (name) => APP_IMAGES.find((image) => taskNameOf(image) === name) as BuiltImage,
+  ) as [BuiltImage, ...BuiltImage[]];
+  const programs = dirname(fromConda("postgresql-17.10", "postgresql==17.10", "postgres"));
+  const Env = [
+    `PATH=${programs}:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
+    "PGDATA=/var/lib/postgresql/data",
+  ];
+  return [
+    NOTES,
+    ...others,
+    { ...postgres, image: "postgres:15" },
+    {
+      ...postgres,
+      image: "postgres:17",
+      hostFolders: ["bin", "lib", "share"].map((name) => `${dirname(programs)}/${name}`),
+      settings: { ...postgres.settings, Env },
+    },
+  ];
+}
 
 /** An image's full name on Docker Hub, which the lab simulates. */
 export function hubName({ image }: BuiltImage): string {

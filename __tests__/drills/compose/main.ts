@@ -22,6 +22,7 @@ function main(): void {
       services: { [front]: { routes: [{ path: `/${name}`, port }] } },
       // `compose-renamed` needs this, because a lab cannot look up whether an image has a VOLUME.
       ...(name === "blog" && { dataFolders: { "services/postgres": "services/db" } }),
+      ...(name === "wiki" && { abandonedData: declared.abandonedData }),
     });
   }
   app.synth();

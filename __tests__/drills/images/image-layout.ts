@@ -26,6 +26,8 @@ const REGISTRY = "registry.example/apps";
 export interface BuiltImage extends Pick<AppImage, "image" | "packages" | "files" | "settings"> {
   /** Targets of symbolic links, by their paths in the image. */
   readonly links?: Readonly<Record<string, string>>;
+  /** Folders of this computer, which the image gets at the same paths. */
+  readonly hostFolders?: readonly string[];
 }
 
 /** Name by which a task pulls an image. */
@@ -115,10 +117,12 @@ class ImageLayout {
     return { mediaType, ...this.put(JSON.stringify(text)) };
   }
 
-  private async ownFiles({ files, links = {} }: BuiltImage): Promise<Blob> {
+  private async ownFiles({ files, links = {}, hostFolders = [] }: BuiltImage): Promise<Blob> {
     const root = path.join(this.directory, "root");
     fs.mkdirSync(root);
     for (const folder of files) fs.cpSync(path.resolve(FILES, folder), root, { recursive: true });
+    for (const folder of hostFolders)
+      fs.cpSync(folder, path.join(root, folder), { recursive: true, verbatimSymlinks: true });
     for (const [link, target] of Object.entries(links)) {
       fs.mkdirSync(path.dirname(path.join(root, link)), { recursive: true });
       fs.symlinkSync(target, path.join(root, link));

@@ -8,7 +8,7 @@ services:
     depends_on: [db]
 
   db:
-    image: postgres:17
+    image: postgres:15
     environment:
       POSTGRES_PASSWORD: written-in-the-file
     volumes:
