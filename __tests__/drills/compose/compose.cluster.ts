@@ -42,18 +42,18 @@ describeCluster(
     );
     drill("compose-restart", "the databases and the application behind the proxy are restarted", restart);
     drill(
+      "compose-postgresql",
+      "the manual's upgrade from PostgreSQL 15 to 17 keeps every row, and so does its way back",
+      upgradePostgres,
+      { lasting: true },
+    );
+    drill(
       "compose-renamed",
       "a database is renamed, and never runs twice",
       (stack) => changeBlog(stack, (text) => text.replace(/\bdb\b/g, "postgres"), ["blog-db", "blog-web"]),
       { lasting: true },
     );
     drill("compose-removed", "a database is removed, and added again", removeAndAdd);
-    drill(
-      "compose-postgresql",
-      "the manual's upgrade from PostgreSQL 15 to 17 keeps every row, and so does its way back",
-      upgradePostgres,
-      { lasting: true },
-    );
     drill("compose-reboot", "the agent with the data reboots", (stack) =>
       reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
     );
