@@ -90,6 +90,9 @@ function namesakeReason({ kind, home }: Found, all: readonly Found[], claims: Cl
   const isWanted = claims.deployed.includes(home) || claims.uses.some(({ path }) => liesIn(path, home));
   const isArriving = namesakes.some((other) => other.kind === "arriving");
   const unfinished = "a move or a recovery is unfinished; run that command again";
+  // A new master lacks the services of another project until that is deployed.
+  if (kind === "folder" && !isWanted)
+    return "nothing mounts its volume, so only that volume's own project can tell";
   if (kind === "removed" && live !== undefined) return `${live.agent} has a volume of this name`;
   if (kind === "removed" && isWanted) return "declared, and not set up on its agent; deploy again";
   if (kind === "arriving" && (live !== undefined || isWanted || namesakes.length > 1)) return unfinished;

@@ -254,6 +254,14 @@ it("keeps a removed volume that a deploy takes over after the question", async (
   );
 });
 
+it("divides a volume that nothing mounts any more only if it is of a Compose application", async () => {
+  ["blog", "plain"].forEach((name) => hold(name));
+  write("blog/data/volumes/old/rows", "plain/data/volumes/a", "plain/data/PG_VERSION");
+  Object.assign(cluster, { volumes: ["blog", "plain"].map((name) => ({ host: "a1", folder: at(name) })) });
+
+  expect(await unused()).toEqual(["blog/volumes/old"]);
+});
+
 it("deletes a link, and not its target", async () => {
   deployBlog();
   fs.symlinkSync(at("blog/data/volumes"), at("blog/data/services"));

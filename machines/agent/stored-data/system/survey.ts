@@ -68,8 +68,13 @@ function withParts(home: string, mounts: readonly string[]): Stored[] {
     return { name, kind, path: posix.join(home, part), home, isMounted, isDamaged };
   };
   const wanted = mounts.flatMap((path) => moved(path, `${home}/data`) ?? []);
-  // Without any mount, nothing tells a folder that was given up from the files of one program.
-  const folders = wanted.length === 0 || wanted.includes("") ? [] : foldersIn(`${home}/data`, "", wanted);
+  const isOfCompose = () =>
+    namesIn(`${home}/data`)
+      .filter(isDataFolder)
+      .every((name) => GROUPS.includes(name));
+  // Without any mount, only its layout tells a volume with folders from the files of one program.
+  const isDivided = wanted.length === 0 ? isOfCompose() : !wanted.includes("");
+  const folders = isDivided ? foldersIn(`${home}/data`, "", wanted) : [];
   return [
     stored(volume, "volume", ""),
     ...folders.map((folder) => stored(`${volume}/${folder}`, "folder", `data/${folder}`)),
