@@ -49,7 +49,7 @@ const LAYERS = {
     ...["deployment", "image-volumes", "roles", "jobs", "."],
   ],
   "lib/mesos/access": ["firewall", "routes", "balancers"],
-  "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts"],
+  "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts", "environments"],
   "lib/compose": ["reading", "planning", "live-rules", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   client: ["system", "terminal", "ssh-keys", "stacks", "terraform", "cluster"],

@@ -62,6 +62,7 @@ export { GrantOptions } from "./mesos/workloads/roles/grants";
 export { TaskSecret } from "./mesos/workloads/task-properties/task-secret";
 export { TaskVolume } from "./mesos/workloads/task-properties/task-volume";
 export { UpdateStrategy } from "./mesos/workloads/task-properties/update-strategy";
+export { Environment, EnvironmentProps } from "./mesos/cluster/environments/environment";
 export { ClusterVolumeProps, Volume } from "./mesos/cluster/volume";
 export { VolumeBackup } from "./mesos/workloads/jobs/volume-backup";
 export { VolumeBackupProps } from "./mesos/workloads/jobs/volume-backup-props";

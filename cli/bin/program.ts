@@ -4,6 +4,7 @@ import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { withAdvice } from "../command-line/compose-habits";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
+import { nameStacks } from "../../client/stacks/environments";
 import { COMMAND, ignoreClosedOutput, IS_SHOP_ALIAS, progress } from "../../client/terminal/print";
 import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
 
@@ -83,6 +84,8 @@ function fullCommand({ name, kind }: ListedCommand): Command {
     const [option] = Object.keys(program.opts());
     if (kind === "project" && option !== undefined)
       command.error(`error: ${name} has no option '--${option}'`);
+    const { stack } = program.opts<{ stack?: string }>();
+    if (stack !== undefined) nameStacks([stack]);
   });
 }
 

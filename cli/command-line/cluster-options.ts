@@ -2,7 +2,7 @@ import type { Command } from "commander";
 
 /** The options that choose a cluster, and the key for it. */
 const OPTIONS: Readonly<Record<string, readonly [value: string, description: string]>> = {
-  "--stack": ["<name>", "stack with the cluster, if several have one"],
+  "--stack": ["<name>", "environment, or stack with the cluster if several have one"],
   "--cluster": ["<name>", "name of the cluster, if there are several"],
   "--key": ["<file>", "SSH key, or its .pub (default: the one that a deploy uses)"],
 };

@@ -1,4 +1,5 @@
 import { Command, Option } from "commander";
+import { nameStacks } from "../../client/stacks/environments";
 import { afterSynth, requireTerminal } from "../deploy/start";
 import { collect, numberParser } from "./parsers";
 
@@ -13,7 +14,7 @@ export function terraformCommand(name: string): Command {
 }
 
 /** A command that runs Terraform on stacks, with the options that `deploy`, `diff` and `destroy` share. */
-export function stackCommand(name: string, [argument, meaning] = ["[stack...]", "names of stacks"]): Command {
+export function stackCommand(name: string, [argument, meaning] = ["[stack...]", "names of stacks or environments"]): Command {
   return (
     terraformCommand(name)
       .argument(argument, `${meaning}, in which * matches any text (default: all)`)
@@ -37,6 +38,7 @@ export function stackCommand(name: string, [argument, meaning] = ["[stack...]", 
       .addOption(new Option("--ignore-missing-stack-dependencies").hideHelp())
       .addOption(new Option("--no-color").hideHelp())
       .hook("preAction", (command) => {
+        nameStacks(command.args);
         if (command.getOptionValue("parallelism") !== undefined) return;
         command.setOptionValue("parallelism", command.getOptionValue("terraformParallelism"));
       })
@@ -77,7 +79,7 @@ export function withEditsOption(): Option {
 export function planCommand(name: string): Command {
   return stackCommand(name, [
     "[stack-or-service...]",
-    "names of services, jobs, applications or stacks; a stack's may be a pattern",
+    "names of services, jobs, applications, environments or stacks; a stack's may be a pattern",
   ])
     .option("--pull", "give each tag the digest that it has in its registry now")
     .option("--repair", "install all services and jobs again, and start those that do not run")
@@ -91,7 +93,9 @@ STACK/NAME.`;
 /** The part of the help that these commands share. */
 export const STACK_HELP = `
 Run it in the project's folder. It uses the same folders and states as cdktf, so you can switch between the two at any time. It
-reads cdktf.json, terraform.tfvars, *.auto.tfvars and the TF_… variables. Without a cdktf.json, it runs main.ts.`;
+reads cdktf.json, terraform.tfvars, *.auto.tfvars and the TF_… variables. Without a cdktf.json, it runs main.ts.
+
+If your program has an Environment, "all" means production. Name another environment, or set CDKTF_MESOS_ENVIRONMENT.`;
 
 /** The help on interrupts and exit codes of a command that changes something. */
 export const APPLY_HELP = `

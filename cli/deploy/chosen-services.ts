@@ -1,7 +1,7 @@
 import { fullName, membersOf, type Named } from "../../client/cluster/service-names";
 import { composeServices, type Template } from "../../client/stacks/template";
 import { readManifest } from "../../client/stacks/manifest";
-import { readStack, stackFolder } from "../../client/stacks/stack-files";
+import { readStack, stackFolder, stackNamed } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/print";
 import { matches } from "./chosen-stacks";
 import { resourcesOf } from "./summary/changes";
@@ -25,7 +25,8 @@ interface Declared extends Named {
 /** The choice in the synthesized project of the current folder. */
 export function readChoice(names: readonly string[]): Choice {
   const stacks = readManifest(process.cwd()).map(({ name }) => name);
-  return choiceOf(names, stacks, (stack) => readStack(stackFolder(process.cwd(), stack)));
+  const meant = names.map((name) => name.replace(/^[^/]+/, (stack) => stackNamed(process.cwd(), stack)));
+  return choiceOf(meant, stacks, (stack) => readStack(stackFolder(process.cwd(), stack)));
 }
 
 /**

@@ -1,3 +1,6 @@
+import { forgetState } from "../../client/cluster/state-copy";
+import { projectEnvironments, stackNamed } from "../../client/stacks/stack-files";
+import { isPreview } from "../../lib/contracts/environment-format";
 import { inOrder, type ListedStack } from "../../client/stacks/manifest";
 import { COMMAND } from "../../client/terminal/print";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
@@ -5,6 +8,7 @@ import { refuseApplication } from "./chosen-services";
 import { dependentsOf, UnknownStack } from "./chosen-stacks";
 import { moveStates } from "./move-states";
 import { inSession, type Session } from "./session";
+import { refuseDeployedEnvironments } from "./shared-cluster";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 
 /**
@@ -14,7 +18,8 @@ import type { PlannedStack, StackRunner } from "../../client/terraform/stack-run
  */
 export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
   const afterStop = `stopped; Terraform has written its state. To continue, run npx ${COMMAND} destroy again`;
-  await inSession(names, { ...options, takesRemoved: true }, afterStop, async (session) => {
+  const stacks = names.map((name) => stackNamed(process.cwd(), name));
+  await inSession(names, { ...options, stacks, takesRemoved: true }, afterStop, async (session) => {
     const { signal } = session.stop;
     const { all, chosen, removed, runnerOf } = session;
     const dependents = dependentsOf(
@@ -26,12 +31,15 @@ export async function destroy(names: readonly string[], options: ApplyOptions): 
     const changing = new Map<StackRunner, PlannedStack>();
     for (const runner of chosen.map(runnerOf).reverse()) {
       const planned = await runner.plan(true, signal);
+      await refuseDeployedEnvironments(planned, signal);
       await showPlan(planned, options);
       if (planned.plan !== undefined) changing.set(runner, planned);
     }
-    if (changing.size === 0) return;
-    await confirm(`Destroy ${[...changing.keys()].map(({ name }) => name).join(" and ")}?`, options, signal);
+    const question = `Destroy ${[...changing.keys()].map(({ name }) => name).join(" and ")}?`;
+    if (changing.size > 0) await confirm(question, options, signal);
     for (const [runner, planned] of changing) await applyPlan(session, runner, planned, options);
+    const environment = projectEnvironments(session.project)?.chosen;
+    if (environment !== undefined && isPreview(environment)) await forgetState(environment);
   }).catch((error: unknown) => {
     if (error instanceof UnknownStack) refuseApplication(error.typed);
     throw error;

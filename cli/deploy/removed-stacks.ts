@@ -11,8 +11,9 @@ import {
   recordStacks,
 } from "../../client/stacks/known-stacks";
 import type { ListedStack } from "../../client/stacks/manifest";
-import { stackFolder } from "../../client/stacks/stack-files";
+import { projectEnvironments, stackFolder } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/print";
+import { isEnvironment, PRODUCTION } from "../../lib/contracts/environment-format";
 import { plural } from "../../lib/contracts/plural";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../client/terraform/aws-environment";
@@ -56,9 +57,12 @@ export async function removedStacks(
       states.push(...(await read(stack)).values());
     return states;
   };
+  // A synth leaves out the stacks of all other environments.
+  const { names = [], chosen = PRODUCTION } = projectEnvironments(project) ?? {};
+  const isOfOther = ({ name }: KnownStack) => chosen !== PRODUCTION || isEnvironment(names, name);
   const removed: RemovedStack[] = [];
   for (const stack of [...known, ...onlyInFiles(project, known)].filter(
-    (one) => !isCurrent(one) && isReadable(one),
+    (one) => !isCurrent(one) && !isOfOther(one) && isReadable(one),
   )) {
     const listed = { name: stack.name, dependencies: stack.dependencies, annotations: [] };
     try {

@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { useFolder } from "../../client/stacks/folder-lock";
 import { outputFolder, stackFolder, stackNames } from "../../client/stacks/stack-files";
-import { refuseRenamed } from "../../client/stacks/current-stacks";
+import { hasOtherManifest, refuseRenamed } from "../../client/stacks/current-stacks";
 import { settledProjects, synthesizeInBackground } from "../../client/stacks/synthesize";
 import { progress } from "../../client/terminal/print";
 import { requireSimulatedShell } from "../../client/terraform/aws-environment";
@@ -31,6 +31,8 @@ export async function afterSynth<T>(options: SessionOptions, load: () => T): Pro
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
   if (options.skipSynth) {
     refuseRenamed(project);
+    if (hasOtherManifest(project))
+      throw new Error("the last synth was for another environment; run this without --skip-synth");
     settledProjects.add(project);
     useFolder(outputFolder(project));
     return load();

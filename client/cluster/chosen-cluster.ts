@@ -2,6 +2,8 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
 import { refuseBeforeMigration } from "../../cli/migration/old-commands";
+import { environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
+import { projectEnvironments } from "../stacks/stack-files";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { requireSimulatedShell } from "../terraform/aws-environment";
 import type { VariableOptions } from "../terraform/variables";
@@ -72,8 +74,13 @@ export function owningMachines(project: DeployedProject): DeployedProject {
   return { ...project, cluster: () => project.cluster().then(requireOwnMachines) };
 }
 
-/** @throws Error if another project creates the cluster */
-export function requireOwnMachines(found: DeployedCluster): DeployedCluster {
+/**
+ * @returns the cluster with the services of all environments, which a change of machines concerns
+ * @throws Error if another project or environment creates the cluster
+ */
+export function requireOwnMachines({ scope, ...found }: DeployedCluster): DeployedCluster {
+  if (scope !== undefined && scope.chosen !== PRODUCTION)
+    throw new Error(`the environment ${scope.chosen} shares its machines with others; run this command for production`);
   if (found.otherProject === undefined) return found;
   throw new Error(
     `the cluster's machines belong to the project in ${resolve(found.otherProject)}; run this command there`,
@@ -90,6 +97,9 @@ export function stackOf(project: string): string {
 export async function messageOf(error: unknown): Promise<string> {
   if (!(error instanceof UnknownService)) return error instanceof Error ? error.message : String(error);
   const { service, message } = error;
+  const { names = [], chosen } = projectEnvironments(process.cwd()) ?? {};
+  const owner = environmentOf(names, service);
+  if (owner !== PRODUCTION && owner !== chosen) return `${message}; for the environment ${owner}, add --stack ${owner}`;
   const jobs = await cluster()
     .then(jobNames)
     .catch((): string[] => []);

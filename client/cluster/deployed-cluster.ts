@@ -8,6 +8,7 @@ import {
   ownOutputs,
   type StackOutputs,
 } from "./outputs/cluster-outputs";
+import type { EnvironmentScope } from "./environment-scope";
 import { withHomeOutputs } from "./outputs/home-outputs";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
@@ -29,6 +30,8 @@ export interface DeployedCluster {
   readonly name?: string;
   /** Folder of the project that creates it, if that is another one. */
   readonly otherProject?: string;
+  /** The environment whose services and jobs a command sees. Without one, it sees all. */
+  readonly scope?: EnvironmentScope;
   /** Absent if it has the present format. Once the migration is `unfinished`, the machines and the launcher have that. */
   readonly migration?: "due" | "unfinished";
   readonly user: string;

@@ -1,5 +1,6 @@
 import type { KnownImages } from "../../lib/contracts/requests/reports";
 import type { DeployedCluster } from "./deployed-cluster";
+import { isInScope } from "./environment-scope";
 import { askEach } from "./launcher";
 
 /** A service or a job, with the image that it should run now. */
@@ -37,7 +38,10 @@ export interface FolderImage {
  * @throws Error if no master answers
  */
 export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]> {
-  return readImages(await askEach(cluster, "images", { earlier: [], users: [], failed: [], same: [] }));
+  const answers = await askEach(cluster, "images", { earlier: [], users: [], failed: [], same: [] });
+  return readImages(
+    answers.map((one) => ({ ...one, users: one.users.filter(({ name }) => isInScope(cluster, name)) })),
+  );
 }
 
 /** Combines the answers of the masters. Where they differ, the newest fact counts. */

@@ -3,6 +3,7 @@ import { COMMAND } from "../terminal/print";
 import { localTime } from "../terminal/past-time";
 import { textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
+import { isInScope } from "./environment-scope";
 import { mastersOf } from "./launcher";
 
 export type { JobRun, JobState };
@@ -24,7 +25,7 @@ export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   let known: KnownJobs | undefined;
   for (const master of cluster.masters) {
     const { result, error } = await mastersOf(cluster).answerOf(master, "jobs", {});
-    const jobs = error?.code === "no-launcher" ? [] : result;
+    const jobs = error?.code === "no-launcher" ? [] : result?.filter(({ job }) => isInScope(cluster, job));
     if (jobs === undefined) continue;
     if (jobs.length === 0) return known ?? { jobs };
     known = { jobs, master };

@@ -2,13 +2,18 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { synthesizeOnce, wasEdited, whyUnusable } from "../stacks/current-stacks";
-import { stackFolder } from "../stacks/stack-files";
+import { environmentOfShell, environmentsIn } from "../stacks/environments";
+import { readManifest } from "../stacks/manifest";
+import { hasStack, projectEnvironments, stackFolder, stackNamed } from "../stacks/stack-files";
 import { progress } from "../terminal/print";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { isProject } from "../stacks/cdktf-json";
 import { clusterOf, type DeployedCluster, findCluster } from "./deployed-cluster";
+import { scopeOn } from "./environment-scope";
 import { chooseCluster, hasCluster, type StackOutputs } from "./outputs/cluster-outputs";
 import { defaultStack } from "./outputs/default-stack";
+import { attempt } from "../../lib/contracts/attempt";
+import { type EnvironmentsRecord, isEnvironment } from "../../lib/contracts/environment-format";
 import { readJson } from "../../lib/contracts/text-file";
 
 /** The options `--stack` and `--cluster`. */
@@ -22,9 +27,10 @@ export interface ClusterChoice {
  *
  * @throws Error if a synth is needed and fails, and the project's folder has no state either
  */
-export function locateStack(project: string, { stack, cluster }: ClusterChoice): string {
+export function locateStack(project: string, choice: ClusterChoice): string {
+  const { stack = environmentOfShell(), cluster } = choice;
   repairStacks(project);
-  if (stack !== undefined) return stack;
+  if (stack !== undefined) return namedStack(project, stack);
   const states = whyUnusable(project) === undefined ? [] : [...outputsInStateFiles(project).keys()];
   if (states.length <= 1) return states[0] ?? defaultStack(project, cluster);
   if (cluster === undefined && states.includes("mesos")) return "mesos";
@@ -33,9 +39,25 @@ export function locateStack(project: string, { stack, cluster }: ClusterChoice):
   );
 }
 
+/** A synth writes the stack of an environment only if a command names it. */
+function namedStack(project: string, name: string): string {
+  const { names = [] } = projectEnvironments(project) ?? {};
+  if (isEnvironment(names, name) && !hasStack(stackFolder(project, name)))
+    synthesizeOnce(project, {}, `this folder has no stack of the environment ${name} yet`);
+  return stackNamed(project, name);
+}
+
+/** It is known even if production has no stack here, as in a clone without its secrets. */
+function environmentsOfLastSynth(project: string): EnvironmentsRecord | undefined {
+  const [first] = attempt(() => readManifest(project)) ?? [];
+  return first && environmentsIn(stackFolder(project, first.name));
+}
+
 /** @throws Error with the fix, if the cluster is not deployed or its state cannot be read */
 export function locateCluster(project: string, choice: ClusterChoice): DeployedCluster {
-  return withCurrentStacks(project, () => readCluster(project, choice));
+  const found = withCurrentStacks(project, () => readCluster(project, choice));
+  const scope = scopeOn(found.name, projectEnvironments(project));
+  return scope === undefined ? found : { ...found, scope };
 }
 
 /** Looks something up in the stacks. If that fails and the program has changed, it tries again after a synth. */
@@ -81,10 +103,12 @@ function repairStacks(project: string): void {
 function outputsInStateFiles(project: string): Map<string, StackOutputs> {
   // these files belong to the default workspace
   if ((process.env.TF_WORKSPACE || "default") !== "default") return new Map();
+  const { names = [] } = environmentsOfLastSynth(project) ?? {};
   return new Map(
     fs.readdirSync(project).flatMap((file) => {
       const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
-      if (stack === undefined) return [];
+      // Without its synth, a command could not tell an environment's services from production's.
+      if (stack === undefined || isEnvironment(names, stack)) return [];
       // Terraform leaves an empty file when it moves a state to another backend.
       const outputs = readJson<{ outputs?: StackOutputs }>(path.join(project, file))?.outputs ?? {};
       return hasCluster(outputs) ? [[stack, outputs] as const] : [];

@@ -2,6 +2,7 @@
 import { PINS_VARIABLE } from "../../lib/contracts/deploy-steps";
 import { type ListedPin, pinWord } from "../../lib/contracts/pin-format";
 import type { DeployedCluster } from "./deployed-cluster";
+import { isInScope } from "./environment-scope";
 import { askEach } from "./launcher";
 
 /** The digest of a tag for a service or a job. */
@@ -17,6 +18,7 @@ export async function askPins(cluster: DeployedCluster): Promise<ListedPin[]> {
   const known = ({ versions, digest }: ListedPin) => versions.length + Number(digest !== undefined);
   const all = answers
     .flat()
+    .filter(({ name }) => isInScope(cluster, name))
     .sort((one, other) => one.generation - other.generation || known(one) - known(other));
   return [...new Map(all.map((pin) => [pin.name, pin])).values()];
 }

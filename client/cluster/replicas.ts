@@ -1,6 +1,7 @@
 import type { ReplicaStatus, TaskStatus } from "../../lib/contracts/requests/status";
 import { COMMAND } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
+import { isInScope } from "./environment-scope";
 import { askAny } from "./launcher";
 import { serviceName } from "./service-names";
 
@@ -33,8 +34,13 @@ export function replicaName({ task }: ReplicaStatus): string {
  *
  * @throws Error if no master can be queried, or Mesos does not answer
  */
-export function askReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
-  return askAny(cluster, "status", { mustAnswer: true });
+export async function askReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return inScope(cluster, await askAny(cluster, "status", { mustAnswer: true }));
+}
+
+/** The replicas of the command's environment. */
+export function inScope(cluster: DeployedCluster, all: readonly ReplicaStatus[]): ReplicaStatus[] {
+  return all.filter(({ service }) => isInScope(cluster, service));
 }
 
 /**
@@ -42,8 +48,8 @@ export function askReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> 
  *
  * @throws Error if no master can be queried
  */
-export function declaredReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
-  return askAny(cluster, "status", {});
+export async function declaredReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return inScope(cluster, await askAny(cluster, "status", {}));
 }
 
 /**

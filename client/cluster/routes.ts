@@ -2,6 +2,7 @@ import { CERTIFICATE_DAYS } from "../../lib/contracts/router";
 import { COMMAND } from "../terminal/print";
 import { milliseconds, textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
+import { isInScope } from "./environment-scope";
 import type { PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";
 import { onEach } from "./ssh/run";
@@ -42,8 +43,14 @@ export async function askRouters(
   if (!replicas.some(({ routed }) => routed)) return [];
   const hosts = new Set([...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters]);
   return (await onEach(cluster, [...hosts], ROUTER_STATUS)).flatMap(({ host, status, stdout }) =>
-    status === 0 ? { ...(JSON.parse(stdout) as object), host } : [],
+    status === 0 ? inScope(cluster, { ...(JSON.parse(stdout) as object), host }) : [],
   );
+}
+
+function inScope(cluster: DeployedCluster, report: RouterReport): RouterReport {
+  if (cluster.scope === undefined) return report;
+  const isOwn = ({ task }: { readonly task: string }) => isInScope(cluster, task);
+  return { ...report, routes: report.routes?.filter(isOwn), ports: report.ports?.filter(isOwn) };
 }
 
 /** Each route once, with the requests of all routers. */

@@ -8,7 +8,8 @@ import { outputFolder, readStack, stackFolder, stackNames } from "./stack-files"
 import { settledProjects, synthesize } from "./synthesize";
 import { attempt } from "../../lib/contracts/attempt";
 import { backendOf, movedState } from "./backend";
-import { manifestFile } from "./manifest";
+import { environmentOfShell, environmentsIn } from "./environments";
+import { manifestFile, readManifest } from "./manifest";
 
 /** The option `--skip-synth`. */
 export interface SynthOptions {
@@ -74,6 +75,16 @@ function faultOf(project: string): keyof typeof UNUSABLE | undefined {
 export function refuseRenamed(project: string): void {
   if (faultOf(project) === "renamed")
     throw new Error(`${UNUSABLE.renamed}; run this once without --skip-synth`);
+}
+
+/** Whether the last synth was for another environment than this command's. Its list of stacks is then of no use. */
+export function hasOtherManifest(project: string): boolean {
+  const [first] = attempt(() => readManifest(project)) ?? [];
+  if (first === undefined) return false;
+  const chosen = environmentsIn(stackFolder(project, first.name))?.chosen;
+  const ofShell = environmentOfShell();
+  if (ofShell !== undefined) return chosen !== ofShell;
+  return chosen !== undefined && !stackNames(project).includes(first.name);
 }
 
 /** Whether a source file in the project's folder, or one level below it, is newer than the last synth. */

@@ -1,8 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { attempt } from "../../lib/contracts/attempt";
+import { type EnvironmentsRecord, PRODUCTION } from "../../lib/contracts/environment-format";
 import { writeWhole } from "../system/write-whole";
 import { readCdktfJson } from "./cdktf-json";
+import { environmentsIn, ofChosenEnvironment } from "./environments";
 import type { Template } from "./template";
 
 /** The file with a synthesized stack, in the stack's folder. */
@@ -25,9 +27,23 @@ export function stackFolder(project: string, stack: string): string {
   return path.join(outputFolder(project), "stacks", stack);
 }
 
-/** Names of the stacks that were synthesized last, in alphabetical order. */
+/** Names of the stacks that were synthesized last for this command's environment, in alphabetical order. */
 export function stackNames(project: string): string[] {
-  return namesIn(path.join(outputFolder(project), "stacks"));
+  const folder = path.join(outputFolder(project), "stacks");
+  return ofChosenEnvironment(folder, namesIn(folder));
+}
+
+/** The environments that the synth of those stacks has recorded; undefined if the program has none. */
+export function projectEnvironments(project: string): EnvironmentsRecord | undefined {
+  return stackNames(project)
+    .map((name) => environmentsIn(stackFolder(project, name)))
+    .find((record) => record !== undefined);
+}
+
+/** The stack that a name means. In a program with environments, `production` is another name for its main stack. */
+export function stackNamed(project: string, name: string): string {
+  if (name !== PRODUCTION || hasStack(stackFolder(project, name))) return name;
+  return projectEnvironments(project)?.production ?? name;
 }
 
 function namesIn(folder: string): string[] {

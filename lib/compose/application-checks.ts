@@ -15,6 +15,7 @@ import type { ReadProject } from "./reading/project";
 import { entriesOf, find, membersOf } from "./reading/tree";
 import { validateKnown, validateKnownList } from "../private/value-checks";
 import { statsOf } from "../private/file-kind";
+import { declaredName } from "../private/environments";
 import { deployedIdOf } from "../private/construct-paths";
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {
@@ -62,11 +63,12 @@ const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
  * @throws ValidationError if it cannot name tasks and a volume
  */
 export function applicationNameOf(scope: Construct, props: ComposeApplicationProps): string {
-  const applicationName =
+  const given =
     props.applicationName ??
     deployedIdOf(scope)
       .replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-")
       .toLowerCase();
+  const applicationName = declaredName(scope, props.cluster, "applicationName", given);
   if (!NAME.test(applicationName)) {
     throw new ValidationError(
       scope,

@@ -9,6 +9,7 @@ import { otherKeyFiles } from "../mesos/ssh/host-logins";
 import { Protection } from "../mesos/workloads/task-properties/protection-options";
 import { applicationNameOf, validateFiles, validateNames, validateProps } from "./application-checks";
 import { addedServices, readApplication, variablesIn } from "./application-files";
+import { environmentFiles } from "./environment-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "../mesos/workloads/images/lookup/image-catalog";
@@ -44,6 +45,8 @@ export interface ApplicationPlan {
   readonly variables: ReadonlyMap<string, VariableUse>;
   /** Those that look like secrets, and that its services would get empty. A deploy refuses them. */
   readonly unsetSecrets: readonly string[];
+  /** Name of the file with its variables, for messages. */
+  readonly envFile: string;
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
   /** Takes the values of `.env` and the shell out of a text that is no finding. The path is that of the key that it is about. */
@@ -63,13 +66,15 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
-  validateFiles(scope, { files, envFiles }, absolute);
+  const environment = environmentFiles(scope, folder);
+  const ownEnvFiles = envFiles?.map((file) => environment?.ownFile(file) ?? file);
+  validateFiles(scope, { files, envFiles: ownEnvFiles }, absolute);
   const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string, path?: Path) => found.hidden.hide(text, path);
   const read = readApplication(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added },
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added, environment },
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
@@ -78,6 +83,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     services: withJobs(withDefaultNetworks(options, props.routeCidrs), added),
     project: folder,
     catalog,
+    isOfOtherEnvironment: environment?.isOfOther,
     ...fromCluster(props),
   };
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
@@ -95,6 +101,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     keepsData: hasData || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
+    envFile: environment?.ownFile(".env") ?? ".env",
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };

@@ -2,6 +2,7 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { cluster as chosenCluster } from "../../../client/cluster/chosen-cluster";
+import { isInScope } from "../../../client/cluster/environment-scope";
 import { askAny } from "../../../client/cluster/launcher";
 import { firstToAnswer, runScript } from "../../../client/cluster/ssh/run";
 import { numberParser } from "../../command-line/parsers";
@@ -36,7 +37,8 @@ export const command: Command = new Command("health")
 
 async function health({ timeout }: { timeout: number }): Promise<void> {
   const cluster = await chosenCluster();
-  const addresses = healthAddresses(await askAny(cluster, "health-checks", {}));
+  const checks = await askAny(cluster, "health-checks", {});
+  const addresses = healthAddresses(checks.filter(({ service }) => isInScope(cluster, service)));
   if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
   const agent = firstToAnswer(cluster, cluster.agents);
   const found = new Map<string, ServiceHealth>();

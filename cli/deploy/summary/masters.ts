@@ -1,4 +1,5 @@
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { isInScope } from "../../../client/cluster/environment-scope";
 import { mastersOf } from "../../../client/cluster/launcher";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { type ClusterOutput, ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
@@ -31,7 +32,8 @@ export async function declarationsOn(cluster: DeployedCluster): Promise<Declarat
   const answers = await mastersOf(cluster).each("declarations", {});
   // A cluster without tasks has no launcher.
   const isEmpty = (error?: LauncherError) => error?.code === "no-launcher" && cluster.migration !== "due";
-  return agreed(answers.map(({ result, error }) => (isEmpty(error) ? [] : result)));
+  const isOwn = ({ name }: { readonly name: string }) => isInScope(cluster, name);
+  return agreed(answers.map(({ result, error }) => (isEmpty(error) ? [] : result?.filter(isOwn))));
 }
 
 /** The clusters as the last deploy has left them. One that a stack imports for the first time may have tasks of other stacks. */

@@ -2,7 +2,7 @@
 import * as path from "node:path";
 import { outputsInLocalState } from "../../stacks/local-state";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
-import type { Template } from "../../stacks/template";
+import { clusterSummaries, type Template } from "../../stacks/template";
 import { variableArguments, type VariableOptions, variableValue } from "../../terraform/variables";
 import { clusterOf, type DeployedCluster } from "../deployed-cluster";
 import { type ClusterOutput, ownOutputs, type StackOutputs } from "../outputs/cluster-outputs";
@@ -25,8 +25,10 @@ export interface LoginOptions extends VariableOptions {
 /** A cluster whose masters keep copies. */
 export interface DeclaredCluster extends Pick<StateCopyComment, "stacks" | "hasOwnSecret"> {
   readonly name: string;
-  /** The stack that creates it. */
+  /** The stack that creates it, or that of an environment which uses it. */
   readonly home: string;
+  /** Set in the second case. Such a stack needs no secret of the cluster. */
+  readonly isGuest?: true;
   /** Its masters; undefined as long as only an apply can find out their addresses. */
   login(): DeployedCluster | undefined;
   /** The values of its stack's variables. */
@@ -50,7 +52,8 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
       };
       const values = () => Object.keys(template.variable ?? {}).flatMap((name) => valueOf(name) ?? []);
       const name = output.name as string;
-      return { name, home, stacks, hasOwnSecret, login, values };
+      const isGuest = clusterSummaries(template).some(([path, one]) => path === output.path && one.isImported);
+      return { name, home, stacks, hasOwnSecret, login, values, ...(isGuest && { isGuest }) };
     });
   });
 }

@@ -86,7 +86,7 @@ export class StateCopies {
         progress(`${stack.local.stack}: updated the masters' copy of the state`);
     }
     if (hasFetched) for (const master of this.all) if (master.isNode) master.keepHostKey();
-    for (const masters of this.masters.values()) await shareSecret(this.project, masters);
+    for (const [{ isGuest }, masters] of this.masters) if (!isGuest) await shareSecret(this.project, masters);
     if (purpose === "change") this.hold();
     else this.release();
     return hasFetched;
@@ -113,6 +113,13 @@ export class StateCopies {
   /** Uploads the states that have changed. */
   public async save(): Promise<void> {
     if (held === this) for (const stack of this.stacks) if (stack.local.isLocal) await stack.save();
+  }
+
+  /** Removes the empty state of a destroyed stack, here and on the masters. */
+  public async forget(name: string): Promise<void> {
+    const stack = this.stacks.find(({ local }) => local.stack === name && local.isLocal);
+    await stack?.drop();
+    stack?.local.remove();
   }
 
   /** Releases the lock. */
@@ -210,6 +217,11 @@ export class StateCopies {
 /** Runs an apply under the lock that this command holds. Without one, the library's scripts mark the copy as outdated. */
 export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<void> {
   return held?.during(stack, apply) ?? apply();
+}
+
+/** The same as `forget`, under the lock that this command holds. Each copy slows every deploy down, and previews come and go. */
+export async function forgetState(stack: string): Promise<void> {
+  await held?.forget(stack);
 }
 
 /** The same as `withoutSecret`, for the lock that this command holds. */

@@ -53,6 +53,11 @@ export class StateNotes {
     for (const note of ["pending", "refused"]) fs.rmSync(`${this.file}.${note}`, { force: true });
   }
 
+  /** Removes the state, with its notes. Backups stay. */
+  public remove(): void {
+    for (const ending of ["", ".synced", ".pending", ".refused"]) fs.rmSync(this.file + ending, { force: true });
+  }
+
   /** The text of the state, or of a file beside it; empty if that is missing. */
   public textOf(ending: string): string {
     return fs.existsSync(this.file + ending) ? fs.readFileSync(this.file + ending, "utf8") : "";

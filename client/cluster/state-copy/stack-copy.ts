@@ -151,7 +151,9 @@ export class StackCopy {
 
   /** Whether the cluster runs, and neither side has its state. The apply refuses that, and must leave no trace on the masters. */
   private get isStranger(): boolean {
-    const isLive = this.masters().some((one) => one.hasJoined && one.cluster.home === this.local.stack);
+    const isLive = this.masters().some(
+      ({ hasJoined, cluster }) => hasJoined && cluster.home === this.local.stack && !cluster.isGuest,
+    );
     return isLive && this.newest.copy === undefined && this.local.read().state?.isStub !== false;
   }
 }

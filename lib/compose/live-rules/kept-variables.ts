@@ -16,7 +16,7 @@ import { deployedHashOf } from "../../private/construct-paths";
 export function keepVariables(
   launcher: Construct,
   application: Construct,
-  { services, variables, unsetSecrets }: ApplicationPlan,
+  { services, variables, unsetSecrets, envFile }: ApplicationPlan,
 ): void {
   const { node } = application;
   const missing = [...variables].filter(([, { state }]) => state === "missing").map(([name]) => name);
@@ -29,7 +29,7 @@ export function keepVariables(
   const secretsCheck = {
     // A condition must refer to something. The advice for lost values comes first.
     condition: `\${self.input == null || length(${lost}) > 0}`,
-    errorMessage: terraformLiteral(unsetSecretsText(node.path, unsetSecrets)),
+    errorMessage: terraformLiteral(unsetSecretsText(node.path, unsetSecrets, envFile)),
   };
   const postcondition = [
     ...(missing.length > 0 ? [check] : []),
@@ -47,10 +47,10 @@ export function keepVariables(
 }
 
 /** Terraform wraps all lines but the indented ones. */
-function unsetSecretsText(subject: string, names: readonly string[]): string {
+function unsetSecretsText(subject: string, names: readonly string[], file: string): string {
   return (
     `${subject}: these variables look like secrets, and are not set:\n  ${names.join(", ")}\n` +
-    "Set them in .env or in your shell. If one is meant to be empty, write NAME= in .env."
+    `Set them in ${file} or in your shell. If one is meant to be empty, write NAME= in ${file}.`
   );
 }
 

@@ -18,6 +18,8 @@ export interface Surroundings {
   readonly project: string;
   /** The keys with which a deploy logs in to machines. */
   readonly keyFiles?: readonly string[];
+  /** Whether a file has the secrets of another environment. */
+  readonly isOfOtherEnvironment?: (path: string) => boolean;
   /** The `build` that makes the image of a service. */
   buildOf(service: ComposeService): Service["build"];
 }
@@ -42,7 +44,8 @@ export function judgeBinds(
   judge(binds, judgeAlone);
   const written = open().filter(({ isReadOnly, given }) => !isReadOnly || given !== undefined);
   judge(open(), (bind) => judgeOfHost(bind, written));
-  const isWithheld = withheldPaths(around.project, around.keyFiles ?? []);
+  const isOfDeployer = withheldPaths(around.project, around.keyFiles ?? []);
+  const isWithheld = (path: string) => isOfDeployer(path) || around.isOfOtherEnvironment?.(path) === true;
   const services = [...new Set(open().map(({ service }) => service))];
   const builds = new Map(services.map((one) => [one, new BuiltFiles(around.buildOf(one))]));
   for (const [service, built] of builds) {

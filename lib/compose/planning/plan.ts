@@ -47,6 +47,8 @@ export interface PlanOptions {
   readonly project: string;
   /** The keys with which a deploy logs in to machines. */
   readonly keyFiles?: readonly string[];
+  /** Whether a file has the secrets of another environment. */
+  readonly isOfOtherEnvironment?: (path: string) => boolean;
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
   readonly catalog: ImageCatalog;

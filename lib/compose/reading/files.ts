@@ -61,8 +61,12 @@ export function readFiles(
 export function withEnvFiles(reading: FileReading, files: readonly string[] | undefined): FileReading {
   const values = new Map<string, string>();
   const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
-  const standard = [join(reading.folder, ".env")].filter((file) => statsOf(file)?.isFile());
-  for (const file of files ?? standard) {
+  const ownFile = (file: string) => reading.environment?.ownFile(file) ?? file;
+  // If only production has the file, the defaults in the Compose file must not take its place in silence.
+  const standard = [join(reading.folder, ".env")].filter((file) =>
+    [file, ownFile(file)].some((one) => statsOf(one)?.isFile()),
+  );
+  for (const file of (files ?? standard).map(ownFile)) {
     const found = reading.findings.attempt({ file, line: 0 }, [], () =>
       readEnvFile(file, { ...reading, lookup }),
     );

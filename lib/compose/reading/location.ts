@@ -4,10 +4,11 @@
  * @see https://docs.docker.com/compose/how-tos/environment-variables/envvars/
  */
 import { delimiter, dirname, join, resolve } from "node:path";
+import { ENVIRONMENT_VARIABLE } from "../../contracts/environment-format";
 import { Budget } from "./budget";
 import { withEnvFiles } from "./files";
 import { Fatal, type Findings } from "./findings";
-import type { Lookup, Reading } from "./variables";
+import type { EnvironmentFiles, Lookup, Reading } from "./variables";
 import { statsOf } from "../../private/file-kind";
 
 /** The files, profiles and variables from which a project is read. */
@@ -22,6 +23,8 @@ export interface ProjectSource {
   readonly added?: readonly string[];
   /** The variables of the shell. */
   readonly shell: Lookup;
+  /** Only in a program with environments. */
+  readonly environment?: EnvironmentFiles;
 }
 
 /** The names that Compose looks for, in its order. */
@@ -38,9 +41,11 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
   const expanded = (path: string) => (isFolder(path) ? filesIn(path) : [path]);
   // People run Compose in the file's folder, but deploy from that of the project.
   const start = isFolder(first) ? first : dirname(first);
-  const lookup: Lookup = (name) => (name === "PWD" ? start : source.shell(name));
+  const { environment } = source;
+  const known = new Map([["PWD", start], [ENVIRONMENT_VARIABLE, environment?.name]]);
+  const lookup: Lookup = (name) => known.get(name) ?? source.shell(name);
   const envFiles = source.envFiles ?? envFilesOf(lookup, start);
-  const reading = withEnvFiles({ findings, budget: new Budget(), lookup, folder: start }, envFiles);
+  const reading = withEnvFiles({ findings, budget: new Budget(), lookup, folder: start, environment }, envFiles);
   const usual = { files: source.files.flatMap(expanded), reading };
   const list = reading.lookup("COMPOSE_FILE");
   if (isFolder(first)) findings.variables.add("COMPOSE_FILE", list, true);

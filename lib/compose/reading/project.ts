@@ -8,8 +8,8 @@ import { locate, type ProjectSource } from "./location";
 import type { Service } from "./model";
 import { type Need, needsOf, withRequired } from "./needs";
 import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
-import { entriesOf, find, mapServices, membersOf, plain, type Tree, withMember } from "./tree";
-import type { Lookup } from "./variables";
+import { entriesOf, find, mapMembers, mapServices, membersOf, plain, type Tree, withMember } from "./tree";
+import type { EnvironmentFiles, Lookup } from "./variables";
 import { statsOf } from "../../private/file-kind";
 
 export { filesIn, type ProjectSource } from "./location";
@@ -71,9 +71,10 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   if (!source.profiles) findings.variables.add("COMPOSE_PROFILES", lookup("COMPOSE_PROFILES"), true);
   const needs = new Map(services.map(([name, keys]) => [name, needsOf(plain(keys) ?? {})]));
   const added = withRequired(source.added ?? [], needs);
-  const tree = mapServices(whole, (service, name) =>
+  const complete = mapServices(whole, (service, name) =>
     isActive(service, active) || added.has(name) ? withVariables(service, name, reading) : undefined,
   );
+  const tree = known.environment ? withOwnSecretFiles(complete, known.environment) : complete;
   reportAlteredValues(tree, reading);
   return {
     tree,
@@ -84,6 +85,22 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
     needs,
     inactive: all.filter((name) => !find(tree, "services", name)),
   };
+}
+
+/** Replaces production's files in `secrets`, and the mounts of single files with its secrets, such as `.env`. */
+function withOwnSecretFiles(project: Tree, { ownFile, isOfOther }: EnvironmentFiles): Tree {
+  const replaced = (tree: Tree, key: string, isSecret: (path: string) => boolean): Tree => {
+    const path = find(tree, key);
+    if (typeof path?.value !== "string" || !isSecret(path.value)) return tree;
+    return withMember(tree, key, { ...path, value: ownFile(path.value) });
+  };
+  const withSecrets = mapMembers(project, "secrets", (secret) => replaced(secret, "file", () => true));
+  return mapServices(withSecrets, (service) => {
+    const mounts = find(service, "volumes");
+    if (mounts === undefined) return service;
+    const value = entriesOf(mounts).map((mount) => replaced(mount, "source", isOfOther));
+    return withMember(service, "volumes", { ...mounts, value });
+  });
 }
 
 function isActive(service: Tree, active: readonly string[]): boolean {
@@ -101,7 +118,8 @@ function withVariables(service: Tree, name: string, reading: FileReading): Tree 
   const lookup: Lookup = (one) =>
     reading.lookup(one) ?? ((own.get(one) ?? fromFiles.get(one))?.value as string | null) ?? undefined;
   entriesOf(find(service, "env_file")).forEach((entry, index) => {
-    const { path, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
+    const { path: written, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
+    const path = reading.environment?.ownFile(written) ?? written;
     const use = (value?: string) => reading.findings.variables.add(`env_file ${index + 1} of ${name}`, value);
     if (!required && statsOf(path) === undefined) return use();
     const found = reading.findings.attempt(entry.at, ["services", name, "env_file", index], () =>

@@ -23,7 +23,7 @@ export interface Tree {
 }
 
 /** Variables that follow from the place of the Compose file, and so are no secrets. */
-export const OWN_VARIABLES: readonly string[] = ["COMPOSE_PROJECT_NAME", "PWD"];
+export const OWN_VARIABLES: readonly string[] = ["COMPOSE_PROJECT_NAME", "PWD", "CDKTF_MESOS_ENVIRONMENT"];
 
 /** Keys and list positions that lead to a value, like `["services", "web", "ports", 0]`. */
 export type Path = readonly (string | number)[];

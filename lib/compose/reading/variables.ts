@@ -12,6 +12,18 @@ export interface Reading {
   readonly lookup: Lookup;
   /** Folder from which relative paths lead. */
   readonly folder: string;
+  /** Only in a program with environments. */
+  readonly environment?: EnvironmentFiles;
+}
+
+/** The files with the secrets of the environment for which a program runs. */
+export interface EnvironmentFiles {
+  /** The name of that environment. */
+  readonly name: string;
+  /** The file that it reads in place of one with production's secrets. */
+  readonly ownFile: (path: string) => string;
+  /** Whether a file has the secrets of another environment. It knows those that `ownFile` has replaced so far. */
+  readonly isOfOther: (path: string) => boolean;
 }
 
 const DEEPEST = 40;

@@ -84,7 +84,7 @@ export class Volume extends Construct implements IVolume {
     checkedProps(this, isOnAws ? "VolumeProps" : "HostVolumeProps", options);
     Launcher.of(cluster).files.requireGate();
     const volume = volumes.add(volumeName, options);
-    this.volumeName = volumeName;
+    this.volumeName = volume.volumeName;
     this.volumeId = volume.volumeId;
     this._place = volume._place;
   }

@@ -26,6 +26,7 @@ import { withImageVolumes } from "./image-volumes/task-store";
 import { mountedUploads } from "./volumes/uploads/upload-users";
 import { connectTask, declareTask, updateTask, versionTriggers } from "./deployment/task-registration";
 import { allowTo } from "./deployment/connections";
+import { withOwnNames } from "./task-properties/environment-rules";
 import { Launcher } from "./deployment/launcher";
 import { HealthCheck } from "./task-properties/health-check";
 import { UpdateStrategy } from "./task-properties/update-strategy";
@@ -66,7 +67,7 @@ export class MesosTask extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
-    props = checkedProps(this, "MesosTaskProps", props);
+    props = withOwnNames(this, checkedProps(this, "MesosTaskProps", props));
     const spec = completed(this, props);
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);

@@ -35,21 +35,35 @@ export function referToProject(
     options.cluster,
   );
   const { reader, ...home } = placeOf(scope, project, stack, workspaceOf(scope, stack, options.workspace));
-  const state = new ProjectState(scope, "State", reader, outputName);
+  const state = new ProjectState(scope, "State", () => reader, outputName);
   const place = relative(originalProject(scope) ?? resolve(), project);
   const title = terraformLiteral(`The cluster ${output.name} of the stack ${stack.name} in ${place}`);
   const values = new DeployedValues(output, state, title);
   const { attributes, launcher } = referenceTo(values.cluster, options);
   const borrowed = {
-    ...Object.fromEntries(["agents", "node_addresses", "urls"].map((name) => [name, values.list(name)])),
-    ...("internal_urls" in output && { internal_urls: values.list("internal_urls") }),
+    ...borrowedLists(output, (name) => values.list(name)),
     home: { ...home, output: outputName, own_ssh: options.ssh !== undefined },
   };
   return {
     attributes,
     launcher: launcher && { ...launcher, borrowed },
-    check: checkDeployed(scope, title, state, values),
+    check: checkDeployed(scope, title, state, values, {
+      missing:
+        originalProject(scope) === undefined
+          ? "Run npx cdktf-mesos deploy there first. " +
+            "If it is gone for good, give MesosCluster.fromProject the option forget: true, and destroy this stack."
+          : "This simulation deploys a copy of it if you name no stacks.",
+      differs: (differences) =>
+        `differs from that project's last synth in ${differences}. ` +
+        "Deploy that project. If it was deployed from elsewhere, update its code, and run npx cdktf-mesos synth there.",
+    }),
   };
+}
+
+/** The lists in a cluster's output that commands need in the output of a stack that only uses it. */
+export function borrowedLists(output: object, listOf: (name: string) => unknown): object {
+  const names = ["agents", "node_addresses", "urls", ...("internal_urls" in output ? ["internal_urls"] : [])];
+  return Object.fromEntries(names.map((name) => [name, listOf(name)]));
 }
 
 function projectFolder(scope: Construct, folder: string): string {
@@ -74,28 +88,23 @@ function placeOf(scope: Construct, project: string, stack: SynthesizedStack, wor
 }
 
 /** Stops a plan unless the cluster is deployed as it is synthesized. Terraform does not check this when it destroys the stack. */
-function checkDeployed(
+export function checkDeployed(
   scope: Construct,
   title: string,
   { value }: ProjectState,
   { agreements }: DeployedValues,
+  fixes: { readonly missing: string; readonly differs: (differences: string) => string },
 ): TerraformData {
   const differences = `compact([${agreements.map(([what, same]) => `${same} ? "" : "${what}"`).join(", ")}])`;
-  const fix =
-    originalProject(scope) === undefined
-      ? "Run npx cdktf-mesos deploy there first. " +
-        "If it is gone for good, give MesosCluster.fromProject the option forget: true, and destroy this stack."
-      : "This simulation deploys a copy of it if you name no stacks.";
   const precondition = [
     {
       condition: `\${${value} != null}`,
-      errorMessage: `${title} is not deployed, or was destroyed. ${fix}`,
+      errorMessage: `${title} is not deployed, or was destroyed. ${fixes.missing}`,
     },
     {
       condition: `\${${value} == null || length(${differences}) == 0}`,
       errorMessage:
-        `${title} differs from that project's last synth in \${join(", ", ${differences})}. ` +
-        "Deploy that project. If it was deployed from elsewhere, update its code, and run npx cdktf-mesos synth there.",
+        `${title} ${fixes.differs(`\${join(", ", ${differences})}`)}`,
     },
   ];
   return new TerraformData(scope, "Deployed", { lifecycle: { precondition } });

@@ -18,11 +18,11 @@ const CREDENTIAL =
 export class ProjectState extends TerraformElement {
   private readonly names = new Map<string, string>();
 
-  /** @param reader arguments of `terraform_remote_state` */
+  /** @param reader gives the arguments of `terraform_remote_state` */
   constructor(
     scope: Construct,
     id: string,
-    private readonly reader: Block,
+    private readonly reader: () => Block,
     private readonly outputName: string,
   ) {
     super(scope, id);
@@ -45,7 +45,7 @@ export class ProjectState extends TerraformElement {
     const output = `data.terraform_remote_state.${name}[0].outputs["${this.outputName}"]`;
     const parts = [...this.names].map(([expression, part]) => [part, `\${${expression}}`]);
     return {
-      data: { terraform_remote_state: { [name]: { count: 1, ...this.reader } } },
+      data: { terraform_remote_state: { [name]: { count: 1, ...this.reader() } } },
       // It has no secret, and Terraform would hide the output of every script that gets a sensitive value.
       locals: { [name]: `\${try(nonsensitive(sensitive(${output})), null)}`, ...Object.fromEntries(parts) },
     };
@@ -59,7 +59,7 @@ export class ProjectState extends TerraformElement {
  */
 export function stateReader(
   scope: Construct,
-  { folder, template }: SynthesizedStack,
+  { folder, template }: Pick<SynthesizedStack, "folder" | "template">,
   workspace: string,
 ): Block {
   const { backend = {}, cloud } = template.terraform ?? {};

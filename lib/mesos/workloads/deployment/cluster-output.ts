@@ -38,7 +38,10 @@ export interface ClusterOutputProps {
  * It has only settings, addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral.
  */
 export class ClusterOutput extends Construct {
-  private readonly name: string;
+  /** Name of the output. */
+  public readonly name: string;
+  /** Gives its value as it is now, with tokens. */
+  public readonly value: () => OutputValue;
   private readonly urls: string[] = [];
   private internalUrls?: string[];
 
@@ -46,7 +49,7 @@ export class ClusterOutput extends Construct {
     super(scope, id);
     const { cluster, clusterName, ssh, masters, agents = [], outdated = [] } = props;
     const format = Token.asNumber(outputFormat(this));
-    const produce = (): OutputValue => ({
+    this.value = () => ({
       name: clusterName,
       path: terraformLiteral(cluster.node.path),
       ssh_user: ssh.user,
@@ -65,7 +68,7 @@ export class ClusterOutput extends Construct {
       ...props.borrowed,
     });
     this.name = clusterOutputName(clusterName, deployedHashOf(cluster));
-    addInternalOutput(this, this.name, "Addresses of the cluster, for the command cdktf-mesos", produce);
+    addInternalOutput(this, this.name, "Addresses of the cluster, for the command cdktf-mesos", this.value);
     new RawBlock(this, "Unlisted", () => withoutCrossStackOutputs(TerraformStack.of(this)));
   }
 

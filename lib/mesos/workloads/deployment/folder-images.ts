@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { FOLDER_REGISTRY, type ImageBuild } from "../../../contracts/image-build";
 import { PropertyError } from "../../../errors";
 import { dropCircularWaits } from "../../../private/circular-waits";
+import { nameOn } from "../../../private/environments";
 import { withMetadata } from "../../../private/with-metadata";
 import { BuildFiles } from "../images/build-files";
 import { type ImagePlan, imagePlan } from "../images/image-plan";
@@ -56,7 +57,7 @@ export class FolderImages extends Construct {
    * @throws ValidationError if the folder cannot be built, or another image has its name
    */
   public add(task: Construct, source: ImageFolder): string {
-    const plan = this.plans.get(source) ?? imagePlan(task, source);
+    const plan = this.plans.get(source) ?? this.plan(task, source);
     if (plan.store === ImageStore.ECR && this.launcher.agentRoleArns().length === 0) {
       throw new PropertyError(
         task,
@@ -114,6 +115,11 @@ export class FolderImages extends Construct {
   /** The builds of all images. */
   public get builds(): ImageBuild[] {
     return [...this.byName.values()].map(({ build }) => build);
+  }
+
+  private plan(task: Construct, source: ImageFolder): ImagePlan {
+    const plan = imagePlan(task, source);
+    return { ...plan, name: nameOn(this.launcher.node.scope as Construct, plan.name) };
   }
 
   private find(image: string): DeployedImage | undefined {

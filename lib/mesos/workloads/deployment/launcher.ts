@@ -2,6 +2,7 @@ import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ClusterSummary } from "../../../contracts/summary-format";
+import { noteCreatedCluster } from "../../../private/environments";
 import { provideNullProvider } from "../../../private/null-provider";
 import { AgentCheck } from "./agent-check";
 import { Amendments } from "../task-definitions/amendments";
@@ -87,6 +88,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   ) {
     super(scope, id);
     guardSimulatedCopy(this);
+    if (props.machines !== undefined) noteCreatedCluster(scope, props.clusterName);
     const { options, isPlainMesos = false } = props;
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = options;
     validateLauncherOptions(this, options);

@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { PropertyError } from "../../../errors";
+import { groupOf } from "../../../contracts/environment-format";
+import { environmentAround, environmentsOf } from "../../../private/environments";
 import { hasPassword, isPassword } from "../../../private/passwords";
 import { decodeText } from "../../../contracts/text-file";
 import type { ContextEntry } from "./build-context";
@@ -17,10 +19,15 @@ const ASSIGNMENT = /^[ \t]*(?:export )?([\w.-]+)[ \t]*=[ \t]*["']?([^\s"'#][^\r\
 
 const FIX = 'add the line ".env" to .dockerignore there, or "!.env" if the image needs that file';
 
+/** Patterns for the `.env` files of environments. With them, an image would have secrets, and differ from one computer to the next. */
+export function otherEnvFiles(scope: Construct): string[] {
+  return (environmentsOf(scope)?.names ?? []).map((name) => `**/*.env.${groupOf(name)}`);
+}
+
 /**
  * Warns of a `.env` with passwords.
  *
- * @throws ValidationError if a web server would serve it
+ * @throws ValidationError if a web server would serve it, or the image is for another environment than production
  */
 export function checkEnvFile(
   scope: Construct,
@@ -30,6 +37,13 @@ export function checkEnvFile(
 ): void {
   const file = join(folder, ".env");
   if (!entries.some(({ path, kind }) => path === ".env" && (kind === "file" || kind === "program"))) return;
+  const environment = environmentAround(scope);
+  if (environment !== undefined)
+    throw new PropertyError(
+      scope,
+      "image",
+      `must not have production's ${JSON.stringify(file)} in the environment ${environment}; ${FIX}`,
+    );
   const variables = [...decodeText(fs.readFileSync(file)).matchAll(ASSIGNMENT)];
   if (!variables.some(([, name = "", value = ""]) => isPassword(name, value) || hasPassword(value))) return;
   const root = image?.steps.find(

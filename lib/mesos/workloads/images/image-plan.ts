@@ -22,7 +22,7 @@ import {
 } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
 import { readDockerfile } from "./dockerfile";
-import { checkEnvFile } from "./env-file";
+import { checkEnvFile, otherEnvFiles } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
@@ -74,7 +74,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const args = buildArguments(options);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
-    const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
+    const ignored = [...IGNORED, ...otherEnvFiles(scope), ...projectRules(scope, source, folder)];
     const { entries, lines } = listFiles(scope, folder, file, ignored, options.exclude ?? []);
     if (!exceptionsIn(lines).includes(".env"))
       checkEnvFile(scope, folder, entries, readDockerfile(dockerfile, options));

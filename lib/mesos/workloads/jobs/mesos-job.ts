@@ -2,6 +2,7 @@ import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { checkedProps } from "../../../private/checked-props";
 import { allowTo } from "../deployment/connections";
+import { withOwnNames } from "../task-properties/environment-rules";
 import { Launcher } from "../deployment/launcher";
 import { withImageVolumes } from "../image-volumes/task-store";
 import { addEnvironment, addSecret } from "../task-properties/added-variables";
@@ -25,7 +26,7 @@ export class MesosJob extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosJobProps) {
     super(scope, id);
-    props = checkedProps(this, "MesosJobProps", props);
+    props = withOwnNames(this, checkedProps(this, "MesosJobProps", props));
     const job = jobSpec(this, props, (task) =>
       withImageVolumes(this, task, { ...props, taskName: task.taskName }, true),
     );

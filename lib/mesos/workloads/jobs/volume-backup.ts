@@ -4,6 +4,8 @@ import { ValidationError } from "../../../errors";
 import { checkedProps } from "../../../private/checked-props";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
 import type { IMesosCluster } from "../i-mesos-cluster";
+import { requireOwnName } from "../../../private/environments";
+import { withOwnNames } from "../task-properties/environment-rules";
 import { Launcher } from "../deployment/launcher";
 import { repositoryFolder } from "../../../contracts/backup-job";
 import { wholeNumber } from "../task-properties/number-checks";
@@ -79,14 +81,15 @@ export class VolumeBackup extends Construct {
     validatePassword(this, props);
     validateRepository(this, props);
     if (agent.isOnAws) warnOfRootDisk(this, repository);
+    if (repository !== undefined) requireOwnName(this, "repository", repository);
 
-    this.jobName = props.jobName ?? `backup-${volume.volumeName}`;
     const { cluster, folder, resource } = volume._place;
+    const named = { ...shared, cluster: cluster as IMesosCluster, jobName: props.jobName ?? `backup-${volume.volumeName}` };
+    const own = withOwnNames(this, named);
+    this.jobName = own.jobName;
     const backups = agent.allowBackups(volume);
     const job = jobSpec(this, {
-      ...shared,
-      cluster: cluster as IMesosCluster,
-      jobName: this.jobName,
+      ...own,
       image: "none",
       tries: props.tries ?? 3,
       cpus: props.cpus ?? 0.1,

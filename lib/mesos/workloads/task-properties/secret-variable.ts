@@ -1,5 +1,7 @@
 import { Fn, TerraformStack, TerraformVariable, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { groupOf } from "../../../contracts/environment-format";
+import { environmentAround } from "../../../private/environments";
 import { EXACT_SECRETS } from "../../../contracts/terraform-names";
 import { validateKind } from "../../../private/property-kinds";
 import { stackVariable } from "../../../private/shared-children";
@@ -38,7 +40,10 @@ export function secretVariable(scope: Construct, name: string): TerraformVariabl
   }
   if (RESERVED.test(name)) throw refuse("not be a word that Terraform reserves", "choose another one");
   const stack = TerraformStack.of(scope);
-  const declared = stack.node.tryFindChild(name) ?? new SecretVariable(stack, name);
+  // cdktf gives production's file of variables to every stack.
+  const environment = environmentAround(scope);
+  const own = environment === undefined ? name : `${groupOf(environment)}_${name}`;
+  const declared = stack.node.tryFindChild(own) ?? new SecretVariable(stack, own);
   if (declared instanceof SecretVariable) return declared;
   throw refuse(
     "not be the id of another construct in the stack",

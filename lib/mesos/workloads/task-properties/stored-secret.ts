@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { checkedProps } from "../../../private/checked-props";
+import { requireOwnName } from "../../../private/environments";
 import { validateForm, validateIdentifier, validateLiteral } from "../../../private/value-checks";
 
 /** Options for a secret that is stored in AWS. */
@@ -57,6 +58,8 @@ export function validateStoredSecret(
   checkedProps(scope, "StoredSecretOptions", others, `${property}.`);
   const [form, rule] = RULES[service];
   validateForm(scope, property, id, form, rule);
+  // AWS chooses the names with a `!`.
+  if (!id.includes("!")) requireOwnName(scope, property, id, true);
   const fieldRule = "printable ASCII without backslashes, known at synth";
   validateLiteral(scope, `${property}.field`, field, /^[ -[\]-~]+$/, fieldRule);
   validateIdentifier(scope, `${property}.keyArn`, keyArn);

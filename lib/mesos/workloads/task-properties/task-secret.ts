@@ -22,6 +22,8 @@ export class TaskSecret {
    * Set it with `TF_VAR_<name>`, or in a file like `secrets.auto.tfvars`. The value is in neither the configuration, the state nor a
    * saved plan. Calls with the same name in one stack share the variable.
    *
+   * In the stack of an `Environment` such as `staging` or `pr-12`, the variable is named `staging_<name>` or `pr_<name>`.
+   *
    * @param scope the task's stack, or a construct in it
    * @param name name of the variable, like `database_password`: letters, digits, underscores and hyphens, beginning with a letter
    * @throws ValidationError if Terraform reserves the name, or another construct of the stack has it as its id

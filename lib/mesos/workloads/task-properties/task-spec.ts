@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../../../errors";
 import { givenDependencies } from "../../../private/own-dependencies";
 import { validateKind } from "../../../private/property-kinds";
+import { validateGuest } from "./environment-rules";
 import { validateMemoryLimit } from "./limit-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateNameUse } from "./name-checks";
@@ -59,6 +60,7 @@ export function taskSpec(
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
+  validateGuest(scope, task);
   return withPublishedPorts(scope, withRoutes(scope, withUploads({ ...task, dependsOn })));
 }
 

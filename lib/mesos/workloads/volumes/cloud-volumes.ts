@@ -53,7 +53,7 @@ export class CloudVolumes extends Volumes {
   }
 
   /** @throws ValidationError naming the property, the value and the fix */
-  public add(name: string, props: VolumeProps & OwnVolumeOptions): IVolume {
+  protected create(name: string, props: VolumeProps & OwnVolumeOptions): IVolume {
     const { cluster, plans, isImported } = this;
     this.validate(name, props);
     const others = new Map([this, ...this.inOtherStacks].flatMap((one) => [...one.plans]));

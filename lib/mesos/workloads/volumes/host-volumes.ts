@@ -36,7 +36,7 @@ export class HostVolumes extends Volumes {
   }
 
   /** @throws ValidationError when the name is not valid or is taken, or the host is no agent */
-  public add(name: string, props: HostVolumeProps & OwnVolumeOptions): IVolume {
+  protected create(name: string, props: HostVolumeProps & OwnVolumeOptions): IVolume {
     this.validate(name, props);
     const holder = this.holderOf(name, props.host);
     const { name: host, host: machine } = holder;

@@ -23,7 +23,7 @@ export interface VolumeOptions {
    *
    * For a disk, a change counts as a modification, and AWS limits how often you may modify one. If you also grow it, do both in one deploy.
    *
-   * @default false
+   * @default - false, but true in a preview
    */
   readonly deleteOnRemoval?: boolean;
   /**

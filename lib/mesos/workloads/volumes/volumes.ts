@@ -3,6 +3,8 @@ import { Construct, type IConstruct } from "constructs";
 import type { VolumeOutput } from "../../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../../contracts/terraform-names";
 import { ValidationError } from "../../../errors";
+import { isPreview } from "../../../contracts/environment-format";
+import { declaredName, environmentAround } from "../../../private/environments";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
 import { childOf } from "../../../private/shared-children";
@@ -134,7 +136,14 @@ export abstract class Volumes extends Construct {
   protected abstract get defaultHost(): string | undefined;
 
   /** @throws ValidationError naming the property, the value and the fix */
-  public abstract add(name: string, options: OwnVolumeOptions & VolumeProps & HostVolumeProps): IVolume;
+  public add(name: string, options: OwnVolumeOptions & VolumeProps & HostVolumeProps): IVolume {
+    const { cluster } = this;
+    const { deleteOnRemoval = isPreview(environmentAround(cluster) ?? "") } = options;
+    return this.create(declaredName(cluster, cluster, "volumeName", name), { ...options, deleteOnRemoval });
+  }
+
+  /** Creates a volume with its final name. */
+  protected abstract create(name: string, options: OwnVolumeOptions & VolumeProps & HostVolumeProps): IVolume;
 
   /** The place that `imageVolumes` has or would get. */
   public get placeOfImageVolumes(): Pick<VolumePlace, "host" | "agentGroup"> | undefined {

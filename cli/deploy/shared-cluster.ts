@@ -1,0 +1,27 @@
+import { environmentsAmong } from "../../client/cluster/environment-scope";
+import { environmentsIn } from "../../client/stacks/environments";
+import { clusterSummaries } from "../../client/stacks/template";
+import { COMMAND } from "../../client/terminal/print";
+import type { PlannedStack } from "../../client/terraform/stack-runner";
+import { PRODUCTION } from "../../lib/contracts/environment-format";
+import { deployedClusters } from "./deployed-clusters";
+import { askCluster } from "./summary/masters";
+
+/**
+ * Only the masters know the previews that other computers have deployed. If they do not answer, the destroy goes on.
+ *
+ * @throws Error with the fix, if a cluster of this stack still has tasks of other environments
+ */
+export async function refuseDeployedEnvironments(planned: PlannedStack, signal: AbortSignal): Promise<void> {
+  const record = environmentsIn(planned.folder);
+  if (record?.chosen !== PRODUCTION || planned.plan === undefined) return;
+  const created = clusterSummaries(planned.template).flatMap(([, one]) => (one.isImported ? [] : one.name));
+  for (const output of await deployedClusters(planned, signal)) {
+    if (!created.includes(output.name ?? "")) continue;
+    const tasks = [...((await askCluster(output, planned.folder))?.keys() ?? [])];
+    const others = environmentsAmong(record.names, tasks);
+    if (others.length === 0) continue;
+    const commands = others.map((name) => `\n  npx ${COMMAND} destroy ${name}`).join("");
+    throw new Error(`other environments run on the cluster ${output.name}; destroy them first:${commands}`);
+  }
+}

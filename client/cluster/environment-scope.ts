@@ -1,0 +1,28 @@
+/** On a cluster that environments share, a command sees only the services and jobs of its own. Their names show whose they are. */
+import { environmentOf, type EnvironmentsRecord, PRODUCTION } from "../../lib/contracts/environment-format";
+
+/** The environment of a command, and all others of its program. */
+export type EnvironmentScope = Pick<EnvironmentsRecord, "names" | "chosen">;
+
+/** The scope on a cluster; undefined if there are no environments, or this one has the cluster to itself. */
+export function scopeOn(cluster: string | undefined, record?: EnvironmentsRecord): EnvironmentScope | undefined {
+  if (record === undefined || record.ownClusters.includes(cluster ?? "")) return undefined;
+  return { names: record.names, chosen: record.chosen };
+}
+
+/** Whether a command sees the service or job of this name. */
+export function isInScope({ scope }: { readonly scope?: EnvironmentScope }, name: string): boolean {
+  return scope === undefined || environmentOf(scope.names, name) === scope.chosen;
+}
+
+/** The name of a service or a job as the program declares it, without that of its environment. */
+export function declaredName({ scope }: { readonly scope?: EnvironmentScope }, name: string): string {
+  const environment = environmentOf(scope?.names ?? [], name);
+  return environment === PRODUCTION ? name : name.slice(environment.length + 1);
+}
+
+/** The environments besides production that have some of these services and jobs, in alphabetical order. */
+export function environmentsAmong(names: readonly string[], tasks: readonly string[]): string[] {
+  const all = new Set(tasks.map((task) => environmentOf(names, task)));
+  return [...all].filter((name) => name !== PRODUCTION).sort();
+}

@@ -1,0 +1,52 @@
+/** The names of environments, and the way in which commands and programs agree on one. */
+
+/** The environment of all ordinary stacks. */
+export const PRODUCTION = "production";
+
+/** The variable with which users choose an environment. */
+export const ENVIRONMENT_VARIABLE = "CDKTF_MESOS_ENVIRONMENT";
+
+/** The variable with the names on a command line, as a list in JSON. Only the program knows which of them are environments. */
+export const NAMED_VARIABLE = "SYNTH_NAMED_STACKS";
+
+/** The file with an `EnvironmentsRecord`, in the folder of each stack of a program that has environments. */
+export const ENVIRONMENTS_FILE = "environments.json";
+
+/** The environments of a program, as one synth has seen them. */
+export interface EnvironmentsRecord {
+  /** All but production, like `staging`. A name like `pr-*` stands for previews. Each begins with another word. */
+  readonly names: readonly string[];
+  /** The one that the synth was for: `PRODUCTION`, or the name of its only stack. */
+  readonly chosen: string;
+  /** Production's main stack. */
+  readonly production: string;
+  /** Names of the clusters that the stack of another environment than production creates for itself. */
+  readonly ownClusters: readonly string[];
+}
+
+/** The environment in whose namespace a service, a job, a volume or an image is, on a cluster that they share. */
+export function environmentOf(names: readonly string[], name: string): string {
+  const [first = "", second = ""] = name.split("-");
+  if (names.includes(first)) return first;
+  return names.includes(`${first}-*`) && /^[a-z0-9]+$/.test(second) ? `${first}-${second}` : PRODUCTION;
+}
+
+/** Whether this is the name of an environment other than production. */
+export function isEnvironment(names: readonly string[], name: string): boolean {
+  return name !== PRODUCTION && environmentOf(names, name) === name;
+}
+
+/** Whether the name of an environment is that of a preview. */
+export function isPreview(environment: string): boolean {
+  return environment.includes("-");
+}
+
+/** The word that marks an environment's secrets. All previews of one pattern share it: `pr` for `pr-12`. */
+export function groupOf(environment: string): string {
+  return environment.replace(/-.*/, "");
+}
+
+/** The names on the command line that has started this process, or one of its parents. */
+export function namedStacks(variables: Readonly<Record<string, string | undefined>>): string[] {
+  return JSON.parse(variables[NAMED_VARIABLE] || "[]") as string[];
+}
