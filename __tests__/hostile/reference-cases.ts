@@ -1,6 +1,6 @@
 import type { TerraformStack } from "cdktf";
 
-import { MesosCluster, type ProjectReferenceOptions } from "../../lib";
+import { Environment, MesosCluster, type ProjectReferenceOptions, TaskSecret } from "../../lib";
 import { otherProject } from "../support/other-project";
 import { testCluster } from "../support/stacks";
 import type { Case } from "./case";
@@ -13,6 +13,14 @@ function refer(stack: TerraformStack, options: ProjectReferenceOptions): void {
 }
 
 export const REFERENCE_TEXTS: Record<string, Case<string>> = {
+  "EnvironmentProps.names": {
+    like: ["staging7", "pr7-*"],
+    put: (stack, name) => new Environment(stack, "Environment", { names: [name] }),
+  },
+  "TaskSecret.fromCommand.command": {
+    like: ["a-vault"],
+    put: (stack, word) => TaskSecret.fromCommand(stack, ["echo", word]),
+  },
   "ProjectReferenceOptions.cluster": {
     like: ["a-cluster"],
     put: (stack, cluster) => refer(stack, { cluster }),

@@ -14,7 +14,10 @@ export function terraformCommand(name: string): Command {
 }
 
 /** A command that runs Terraform on stacks, with the options that `deploy`, `diff` and `destroy` share. */
-export function stackCommand(name: string, [argument, meaning] = ["[stack...]", "names of stacks or environments"]): Command {
+export function stackCommand(
+  name: string,
+  [argument, meaning] = ["[stack...]", "names of stacks or environments"],
+): Command {
   return (
     terraformCommand(name)
       .argument(argument, `${meaning}, in which * matches any text (default: all)`)
@@ -82,6 +85,9 @@ export function planCommand(name: string): Command {
     "names of services, jobs, applications, environments or stacks; a stack's may be a pattern",
   ])
     .option("--pull", "give each tag the digest that it has in its registry now")
+    .addOption(
+      new Option("--from <environment>", "take the images that it runs, and build nothing").conflicts("pull"),
+    )
     .option("--repair", "install all services and jobs again, and start those that do not run")
     .addHelpText("after", SERVICE_HELP);
 }

@@ -12,6 +12,7 @@ Examples:
   $ npx ${COMMAND} deploy
   $ npx ${COMMAND} deploy web
   $ npx ${COMMAND} deploy staging
+  $ npx ${COMMAND} deploy production --from staging
   $ npx ${COMMAND} deploy --pull
   $ npx ${COMMAND} deploy --repair
   $ npx ${COMMAND} deploy --no-start
@@ -22,7 +23,11 @@ export const command: Command = planCommand("deploy")
   .option("--auto-approve", "do not ask; needed without a terminal")
   .option("--skip-url-check", "do not request the URLs afterwards; the same as CDKTF_MESOS_URL_CHECK=off")
   .addOption(
-    new Option("--no-start", "install services and jobs, but start none").conflicts(["pull", "repair"]),
+    new Option("--no-start", "install services and jobs, but start none").conflicts([
+      "pull",
+      "repair",
+      "from",
+    ]),
   )
   .addOption(new Option("--for-run").hideHelp())
   .addHelpText("after", HELP)

@@ -19,7 +19,7 @@ names the stacks that have left the program, but are still deployed. Each of sta
   jobs           items with add, update, run, check, remove or forget
   routes         items with add, change or remove, named by their service
   access         items with change: services and jobs with another protection, or other links, networks, clusterAccess or rights in AWS
-  images         items with build or check
+  images         items with build, check or promote
   uploads        items with upload or check: folders and files of this computer that go into volumes
   conflicts      texts that name the changed files that are not uploaded, and how to settle that
   data           items with delete, may-lose, keep or move
@@ -30,7 +30,7 @@ names the stacks that have left the program, but are still deployed. Each of sta
   warnings       texts, for example if the masters lose their majority
   notes          texts about what the plan cannot show, for example if the masters do not answer
   openings       only if the firewall of a live cluster changes: texts that say who can connect afterwards
-  pulls          only with --pull: { name, cluster, from, to } for each digest that changes; from is null if it is unknown
+  pulls          only with --pull or --from: { name, cluster, from, to } for each digest that changes; from is null if it is unknown
   pending        only if you name services: the other services and jobs, whose changes are left out
 An item is { name, cluster, action, detail, addresses }. Its detail is for people, and may change between releases.
 

@@ -1,4 +1,5 @@
 import { withPins } from "../../client/cluster/pins";
+import { projectEnvironments } from "../../client/stacks/stack-files";
 import { migrate, needsMigration } from "../migration";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
@@ -12,6 +13,7 @@ import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other
 import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
+import { withPromotion } from "./promotion";
 import { restartFollowers } from "./pull/followers";
 import { checkServices, type DeployedStack } from "./service-check";
 import { inSession, type Session } from "./session";
@@ -37,7 +39,7 @@ export interface DeployOptions extends ApplyOptions, PlanOptions {
  * @param names of stacks, services or jobs; none means all
  */
 export async function deploy(names: readonly string[], options: DeployOptions): Promise<void> {
-  if (options.start !== false) return deployNamed(names, options);
+  if (options.start !== false) return withPromotion(options, (all) => deployNamed(names, all));
   await withOtherProfiles(names, () => deployNamed(names, options));
   if (process.exitCode || options.forRun) return;
   const heading = "\nNothing was started, and services that run were left as they are. Next:";
@@ -55,8 +57,13 @@ export function nextCommands(names: readonly string[], options: DeployOptions): 
 async function deployNamed(names: readonly string[], options: DeployOptions): Promise<void> {
   const flags: string[] = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
   if (options.start === false) flags.push("--no-start");
+  if (options.promotion !== undefined) flags.push("--from", options.promotion.from);
   const choice = readChoice(names);
-  const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
+  const words = [
+    "deploy",
+    ...(choice.services.size > 0 || projectEnvironments(".") ? names.map(shellWord) : []),
+    ...flags,
+  ].join(" ");
   const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
   const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
@@ -104,6 +111,7 @@ export async function deployStacks(
         if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
       },
       apply: async (part) => {
+        await options.promotion?.provide();
         await withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear));
         moves.changed();
       },

@@ -5,6 +5,7 @@ import { showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
+import { withPromotion } from "./promotion";
 import { inSession, type Session, type SessionOptions } from "./session";
 import { askAgents, askMasters, summarize } from "./summary";
 
@@ -23,8 +24,8 @@ type DiffOptions = SessionOptions & PlanOptions & { readonly json?: boolean };
 export async function diff(names: readonly string[], options: DiffOptions): Promise<void> {
   const choice = readChoice(names);
   const own = { ...options, stacks: choice.stacks, onlyPlans: true };
-  await inSession(names, own, "stopped; nothing was changed", (session) =>
-    diffStacks(session, choice, options),
+  await withPromotion(own, (all) =>
+    inSession(names, all, "stopped; nothing was changed", (session) => diffStacks(session, choice, all)),
   );
 }
 

@@ -7,6 +7,7 @@ import { refuseLostData } from "./kept-data";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
+import type { PromotionOptions } from "./promotion";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
@@ -16,7 +17,7 @@ import { UnfinishedMoves } from "./unfinished-moves";
 import { refuseRenamedCluster } from "../migration/renamed-cluster";
 
 /** Options of `deploy` and `diff` that add to a plan. */
-export interface PlanOptions {
+export interface PlanOptions extends PromotionOptions {
   /** Whether tags get the digests that they have in their registries now. */
   readonly pull?: boolean;
   /** Whether everything is installed again, as with a new value of `repair`. */
@@ -72,7 +73,9 @@ export class StackPlanner {
     if (this.options.start === false)
       return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
-    const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
+    const { promotion } = this.options;
+    const pulls = this.options.pull === true || promotion !== undefined;
+    const pulled = pulls ? await findPulls(session, planned, tasks, named, awaited, promotion) : [];
     included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
     const added = [
       ...(await this.moves.toReplace(planned)),
@@ -89,8 +92,13 @@ export class StackPlanner {
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
       ...last,
-      pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
-      followers: pulled.map((one) => one.followers),
+      promoted: await promotion?.choose(
+        last,
+        included.map(({ name }) => name),
+        session.stop.signal,
+      ),
+      pulls: pulls ? pulled.flatMap((one) => one.pulls) : undefined,
+      followers: pulled.flatMap((one) => one.followers ?? []),
       pins: pulled.flatMap((one) => one.pins),
       notes: [last, ...pulled].flatMap((one) => one.notes ?? []),
     };

@@ -2,7 +2,10 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
 import { refuseBeforeMigration } from "../../cli/migration/old-commands";
-import { environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
+import { attempt } from "../../lib/contracts/attempt";
+import { ENVIRONMENT_VARIABLE, environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
+import { environmentOfShell } from "../stacks/environments";
+import { COMMAND } from "../terminal/print";
 import { projectEnvironments } from "../stacks/stack-files";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { requireSimulatedShell } from "../terraform/aws-environment";
@@ -80,7 +83,9 @@ export function owningMachines(project: DeployedProject): DeployedProject {
  */
 export function requireOwnMachines({ scope, ...found }: DeployedCluster): DeployedCluster {
   if (scope !== undefined && scope.chosen !== PRODUCTION)
-    throw new Error(`the environment ${scope.chosen} shares its machines with others; run this command for production`);
+    throw new Error(
+      `the environment ${scope.chosen} shares its machines with others; run this command for production`,
+    );
   if (found.otherProject === undefined) return found;
   throw new Error(
     `the cluster's machines belong to the project in ${resolve(found.otherProject)}; run this command there`,
@@ -93,13 +98,23 @@ export function stackOf(project: string): string {
   return locateStack(project, program.opts<Choice>());
 }
 
+/** The commands in a message would work on production, unless the shell chooses the environment. */
+function withEnvironment(message: string): string {
+  const { chosen = PRODUCTION } = attempt(() => projectEnvironments(process.cwd())) ?? {};
+  if (chosen === PRODUCTION || environmentOfShell() !== undefined || !message.includes(`npx ${COMMAND} `))
+    return message;
+  return `${message}\nTo run such a command for ${chosen}, put ${ENVIRONMENT_VARIABLE}=${chosen} before it.`;
+}
+
 /** The message of a command's error. If a service is unknown, it also asks the cluster for its jobs, and names them. */
 export async function messageOf(error: unknown): Promise<string> {
-  if (!(error instanceof UnknownService)) return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof UnknownService))
+    return withEnvironment(error instanceof Error ? error.message : String(error));
   const { service, message } = error;
   const { names = [], chosen } = projectEnvironments(process.cwd()) ?? {};
   const owner = environmentOf(names, service);
-  if (owner !== PRODUCTION && owner !== chosen) return `${message}; for the environment ${owner}, add --stack ${owner}`;
+  if (owner !== PRODUCTION && owner !== chosen)
+    return `${message}; for the environment ${owner}, add --stack ${owner}`;
   const jobs = await cluster()
     .then(jobNames)
     .catch((): string[] => []);

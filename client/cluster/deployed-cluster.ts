@@ -8,7 +8,7 @@ import {
   ownOutputs,
   type StackOutputs,
 } from "./outputs/cluster-outputs";
-import type { EnvironmentScope } from "./environment-scope";
+import { type EnvironmentScope, guestScope } from "./environment-scope";
 import { withHomeOutputs } from "./outputs/home-outputs";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
@@ -138,6 +138,7 @@ export function clusterOf(
   return {
     name,
     otherProject: cluster.home?.project,
+    ...(cluster.environment !== undefined && { scope: guestScope(cluster.environment) }),
     ...((cluster.format ?? 0) < FORMAT && { migration: cluster.format === 0 ? "unfinished" : "due" }),
     user: cluster.ssh_user,
     masters: masters.map(hostOf),

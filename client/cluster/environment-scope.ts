@@ -1,13 +1,27 @@
 /** On a cluster that environments share, a command sees only the services and jobs of its own. Their names show whose they are. */
-import { environmentOf, type EnvironmentsRecord, PRODUCTION } from "../../lib/contracts/environment-format";
+import {
+  environmentOf,
+  type EnvironmentsRecord,
+  groupOf,
+  isPreview,
+  PRODUCTION,
+} from "../../lib/contracts/environment-format";
 
 /** The environment of a command, and all others of its program. */
 export type EnvironmentScope = Pick<EnvironmentsRecord, "names" | "chosen">;
 
 /** The scope on a cluster; undefined if there are no environments, or this one has the cluster to itself. */
-export function scopeOn(cluster: string | undefined, record?: EnvironmentsRecord): EnvironmentScope | undefined {
+export function scopeOn(
+  cluster: string | undefined,
+  record?: EnvironmentsRecord,
+): EnvironmentScope | undefined {
   if (record === undefined || record.ownClusters.includes(cluster ?? "")) return undefined;
   return { names: record.names, chosen: record.chosen };
+}
+
+/** The scope of an environment on the cluster of another stack. It needs no synth. */
+export function guestScope(chosen: string): EnvironmentScope {
+  return { names: [isPreview(chosen) ? `${groupOf(chosen)}-*` : chosen], chosen };
 }
 
 /** Whether a command sees the service or job of this name. */
@@ -19,6 +33,21 @@ export function isInScope({ scope }: { readonly scope?: EnvironmentScope }, name
 export function declaredName({ scope }: { readonly scope?: EnvironmentScope }, name: string): string {
   const environment = environmentOf(scope?.names ?? [], name);
   return environment === PRODUCTION ? name : name.slice(environment.length + 1);
+}
+
+/** For production, a line that names the environments of the other services. */
+export function environmentRemarks(
+  { scope }: { readonly scope?: EnvironmentScope },
+  all: readonly { readonly service: string }[],
+): string[] {
+  if (scope?.chosen !== PRODUCTION) return [];
+  const others = environmentsAmong(
+    scope.names,
+    all.map(({ service }) => service),
+  );
+  return others.length === 0
+    ? []
+    : [`other environments on this cluster: ${others.join(", ")}; to see one, add --stack NAME`];
 }
 
 /** The environments besides production that have some of these services and jobs, in alphabetical order. */

@@ -3,6 +3,8 @@ import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
 import { askEach } from "./launcher";
 
+const NO_IMAGES: KnownImages = { earlier: [], users: [], failed: [], same: [] };
+
 /** A service or a job, with the image that it should run now. */
 export interface ImageUser {
   readonly name: string;
@@ -17,6 +19,8 @@ export interface ImageVersion {
   readonly tag: string;
   /** When it was deployed, in UTC like `20261226120000`. Absent for that of the last deploy, after a rollback. */
   readonly generation?: string;
+  /** That of its configuration, if the masters store it. Two builds of one folder have the same tag, but other digests. */
+  readonly digest?: string;
   /** Set if a service has failed with it. */
   readonly hasFailed?: boolean;
   /** Set if only its tag differs from a version in use. */
@@ -38,10 +42,24 @@ export interface FolderImage {
  * @throws Error if no master answers
  */
 export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]> {
-  const answers = await askEach(cluster, "images", { earlier: [], users: [], failed: [], same: [] });
+  const answers = await askEach(cluster, "images", NO_IMAGES);
   return readImages(
     answers.map((one) => ({ ...one, users: one.users.filter(({ name }) => isInScope(cluster, name)) })),
   );
+}
+
+/**
+ * The digests of all images that the masters store, by their tags.
+ *
+ * @throws Error if no master answers
+ */
+export async function askDigests(cluster: DeployedCluster): Promise<Map<string, string>> {
+  const all = digestsIn(await askEach(cluster, "images", NO_IMAGES));
+  return new Map([...all].map(([image, digest]) => [image.replace(/.*:/, ""), digest]));
+}
+
+function digestsIn(answers: readonly KnownImages[]): Map<string, string> {
+  return new Map(answers.flatMap(({ digests = {} }) => Object.entries(digests)));
 }
 
 /** Combines the answers of the masters. Where they differ, the newest fact counts. */
@@ -58,10 +76,12 @@ export function readImages(answers: readonly KnownImages[]): FolderImage[] {
     if (image === declared) generations.set(image, generation);
     else if (!generations.has(declared) || !isJob) generations.set(declared, undefined);
   }
+  const digests = digestsIn(answers);
   const versions = [...generations].map(([image, generation]) => ({
     image,
     tag: image.slice(-16),
     generation,
+    ...(digests.has(image) && { digest: digests.get(image) }),
     ...(answers.some(({ failed }) => failed.includes(image)) && { hasFailed: true }),
     ...(answers.some(({ same }) => same.includes(image)) && { isSame: true }),
   }));

@@ -2,18 +2,16 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { synthesizeOnce, wasEdited, whyUnusable } from "../stacks/current-stacks";
-import { environmentOfShell, environmentsIn } from "../stacks/environments";
-import { readManifest } from "../stacks/manifest";
+import { environmentOfShell } from "../stacks/environments";
 import { hasStack, projectEnvironments, stackFolder, stackNamed } from "../stacks/stack-files";
 import { progress } from "../terminal/print";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { isProject } from "../stacks/cdktf-json";
 import { clusterOf, type DeployedCluster, findCluster } from "./deployed-cluster";
 import { scopeOn } from "./environment-scope";
-import { chooseCluster, hasCluster, type StackOutputs } from "./outputs/cluster-outputs";
+import { chooseCluster, hasCluster, ownOutputs, type StackOutputs } from "./outputs/cluster-outputs";
 import { defaultStack } from "./outputs/default-stack";
-import { attempt } from "../../lib/contracts/attempt";
-import { type EnvironmentsRecord, isEnvironment } from "../../lib/contracts/environment-format";
+import { isEnvironment } from "../../lib/contracts/environment-format";
 import { readJson } from "../../lib/contracts/text-file";
 
 /** The options `--stack` and `--cluster`. */
@@ -31,7 +29,9 @@ export function locateStack(project: string, choice: ClusterChoice): string {
   const { stack = environmentOfShell(), cluster } = choice;
   repairStacks(project);
   if (stack !== undefined) return namedStack(project, stack);
-  const states = whyUnusable(project) === undefined ? [] : [...outputsInStateFiles(project).keys()];
+  const states = [...(whyUnusable(project) === undefined ? [] : outputsInStateFiles(project))].flatMap(
+    ([name, outputs]) => (ownOutputs(outputs).some(({ environment }) => environment) ? [] : name),
+  );
   if (states.length <= 1) return states[0] ?? defaultStack(project, cluster);
   if (cluster === undefined && states.includes("mesos")) return "mesos";
   throw new Error(
@@ -47,16 +47,10 @@ function namedStack(project: string, name: string): string {
   return stackNamed(project, name);
 }
 
-/** It is known even if production has no stack here, as in a clone without its secrets. */
-function environmentsOfLastSynth(project: string): EnvironmentsRecord | undefined {
-  const [first] = attempt(() => readManifest(project)) ?? [];
-  return first && environmentsIn(stackFolder(project, first.name));
-}
-
 /** @throws Error with the fix, if the cluster is not deployed or its state cannot be read */
 export function locateCluster(project: string, choice: ClusterChoice): DeployedCluster {
   const found = withCurrentStacks(project, () => readCluster(project, choice));
-  const scope = scopeOn(found.name, projectEnvironments(project));
+  const scope = found.scope ?? scopeOn(found.name, projectEnvironments(project));
   return scope === undefined ? found : { ...found, scope };
 }
 
@@ -103,12 +97,10 @@ function repairStacks(project: string): void {
 function outputsInStateFiles(project: string): Map<string, StackOutputs> {
   // these files belong to the default workspace
   if ((process.env.TF_WORKSPACE || "default") !== "default") return new Map();
-  const { names = [] } = environmentsOfLastSynth(project) ?? {};
   return new Map(
     fs.readdirSync(project).flatMap((file) => {
       const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
-      // Without its synth, a command could not tell an environment's services from production's.
-      if (stack === undefined || isEnvironment(names, stack)) return [];
+      if (stack === undefined) return [];
       // Terraform leaves an empty file when it moves a state to another backend.
       const outputs = readJson<{ outputs?: StackOutputs }>(path.join(project, file))?.outputs ?? {};
       return hasCluster(outputs) ? [[stack, outputs] as const] : [];

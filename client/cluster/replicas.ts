@@ -35,7 +35,12 @@ export function replicaName({ task }: ReplicaStatus): string {
  * @throws Error if no master can be queried, or Mesos does not answer
  */
 export async function askReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
-  return inScope(cluster, await askAny(cluster, "status", { mustAnswer: true }));
+  return inScope(cluster, await askAllReplicas(cluster));
+}
+
+/** The same for all environments on the cluster. */
+export function askAllReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return askAny(cluster, "status", { mustAnswer: true });
 }
 
 /** The replicas of the command's environment. */

@@ -45,5 +45,7 @@ export function ofChosenEnvironment(folder: string, stacks: readonly string[]): 
   const ofShell = environmentOfShell();
   if (ofShell !== undefined && others.includes(ofShell)) return [ofShell];
   const named = namedStacks(process.env).find((name) => name !== PRODUCTION && others.includes(name));
-  return named === undefined ? stacks.filter((name) => name === PRODUCTION || !others.includes(name)) : [named];
+  return named === undefined
+    ? stacks.filter((name) => name === PRODUCTION || !others.includes(name))
+    : [named];
 }

@@ -77,7 +77,8 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
 /** A program without that environment, as on an old branch, has synthesized production instead. */
 function requireEnvironment(project: string, variables: NodeJS.ProcessEnv): void {
   const wanted = environmentOfShell(variables);
-  if (wanted === undefined || environmentsIn(stackFolder(project, readManifest(project)[0]?.name ?? ""))) return;
+  if (wanted === undefined || environmentsIn(stackFolder(project, readManifest(project)[0]?.name ?? "")))
+    return;
   throw new Error(
     `${ENVIRONMENT_VARIABLE} is ${JSON.stringify(wanted)}, but the program has no Environment; add one, or unset the variable`,
   );

@@ -9,6 +9,14 @@ export interface ImageBuild {
   readonly files: string;
 }
 
+/** The variable in which `deploy --from` passes `PromotedImages` to the steps, as JSON. */
+export const PROMOTED_VARIABLE = "CDKTF_MESOS_PROMOTED_IMAGES";
+
+/** The images that must not be built, by their tags. `folder` has one in the form of `docker save`, unless the masters have it. */
+export type PromotedImages = Readonly<
+  Partial<Record<string, { readonly digest: string; readonly folder?: string }>>
+>;
+
 /** A repository in Amazon ECR, and how the cluster's AWS provider logs in. Its keys stay out, because they are secret. */
 export interface EcrRepository {
   /** Name of its images, without a tag. */

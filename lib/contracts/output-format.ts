@@ -25,6 +25,8 @@ export interface ClusterOutput {
   readonly internal_urls?: readonly string[];
   /** Values for the programs of other projects. Commands do not read them. */
   readonly shared?: unknown;
+  /** The environment whose stack has this output, if it shares the cluster. */
+  readonly environment?: string;
   /** Set if another project creates the cluster. */
   readonly home?: ClusterHome;
 }

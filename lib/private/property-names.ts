@@ -17,6 +17,7 @@ export const PROPERTY_NAMES = {
   ContainerOptions: "cluster:IMesosCluster image shellCommand command:[] args:[] user environment:{} secrets:TaskSecret{} secretsVersion role:ITaskRole cpus:number memoryMiB:number volumes:TaskVolume[] labels:{} links:TaskLink[] killGraceSec:number defaultsVersion:DefaultsVersion agentGroup startAfterJobs:[] startAfterTasks:[] dependsOn:ITerraformDependable[] restartWith:[] keepImageVolumes:boolean dataFolders:{} abandonedData:[] workingDirectory stopSignal files:TaskFile{} tmpfs:TaskTmpfs[] sharedMemoryMiB:number readOnlyRoot:boolean memoryLimitMiB:number ulimits:TaskUlimit{} capabilities:[] seccomp:boolean application aliases:[] localHostName extraHosts:{} protection:Protection networks:[] clusterAccess:ClusterAccess[]",
   CostReportProps: "region monthlyBudget:number failSynth:boolean",
   DownloadOptions: "sha256 allowUnverified:boolean",
+  EnvironmentProps: "names:[]",
   FolderImageOptions: "name dockerfile dockerfileText exclude:[] target buildArgs:{} version store:ImageStore",
   GrantOptions: "keyArn",
   HealthCheckOptions: "intervalSec:number timeoutSec:number graceSec:number consecutiveFailures:number restartWhenUnhealthy:boolean",

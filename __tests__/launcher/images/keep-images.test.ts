@@ -5,6 +5,9 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { imageStoreHandlers, keepImages } from "../../../machines/launcher/commands/images/keep-images";
 import { runCommand } from "../../../machines/launcher/commands/run-command";
+import { pinned } from "../../../machines/launcher/pins/pins";
+import type { TaskInfo } from "../../../machines/runtime/model/definition";
+import type { View } from "../../../machines/runtime/model/view";
 import { pathsOf } from "../../../machines/runtime/model/paths";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { type LargeFiles, nodeLargeFiles } from "../../../machines/launcher/system/large-files";
@@ -114,6 +117,52 @@ describe("keep-images", () => {
     other.peer = disk;
   });
   afterEach(() => [disk, other].forEach(({ folder }) => fs.rmSync(folder, { recursive: true })));
+
+  it("takes an image with the same tag under another name, and never replaces one", async () => {
+    await disk.add("a", "base", "first build");
+    const [image, first] = ["cdktf-mesos.local/staging-web:a", configurationOf(["base", "first build"])];
+
+    await disk.add("a", "base", "second build");
+
+    expect((await disk.ask("find-image", { image })).result).toMatchObject({
+      isStored: true,
+      digest: digestOf(first),
+    });
+    expect(await disk.find("a")).toMatchObject({ digest: digestOf(first) });
+    expect(await disk.find("ba")).toMatchObject({ isStored: false });
+  });
+
+  it("names the files of an image, for a copy to another cluster", async () => {
+    await disk.add("a", "base", "top");
+
+    expect((await disk.ask("locate-image", { image: imageOf("a") })).result).toEqual({
+      configuration: configurationOf(["base", "top"]),
+      layers: ["base", "top"].map((layer) => join(disk.images, "blobs", digestOf(layer))),
+    });
+    expect((await disk.ask("locate-image", { image: imageOf("b") })).result).toBeNull();
+  });
+
+  it("lets agents drop their copy of a version only if it was removed and built again", async () => {
+    const store = {
+      files: nodeDisk,
+      paths: pathsOf(join(disk.folder, "launcher"), disk.folder),
+    } as unknown as Host;
+    const image = { type: "DOCKER", cached: true, docker: { name: imageOf("a") } };
+    const definition = { container: { mesos: { image } } } as TaskInfo;
+    const deploy = async (layer: string) => {
+      fs.rmSync(join(disk.images, "manifests/web:a"), { force: true });
+      await disk.add("a", layer);
+      await disk.keep("a");
+      return pinned(store, "web", definition, { agents: [] } as unknown as View).container.mesos?.image
+        .cached;
+    };
+
+    expect([await deploy("first"), await deploy("first"), await deploy("second")]).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
 
   it("asks for each missing layer once, and writes a manifest with sizes", async () => {
     await disk.add("a", "base");

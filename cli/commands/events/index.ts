@@ -4,6 +4,7 @@ import { Command } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { deployedNames } from "../../../client/cluster/deployed-names";
+import { isInScope } from "../../../client/cluster/environment-scope";
 import { mastersOf } from "../../../client/cluster/launcher";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { namesByAddress } from "../../../client/cluster/nodes";
@@ -82,7 +83,8 @@ async function events(
   if (typed.length === 1 && names[0] !== typed[0]) return events(cluster, names, options);
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time, service = "" }: ClusterEvent) =>
-    time >= (since ?? 0) && (names.length === 0 || names.includes(service));
+    time >= (since ?? 0) &&
+    (names.length === 0 ? service === "" || isInScope(cluster, service) : names.includes(service));
   // as in status, scripts get the addresses
   const machines = process.stdout.isTTY ? namesByAddress(cluster) : undefined;
   const show = (some: readonly ClusterEvent[]) => {

@@ -2,12 +2,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { environmentRemarks } from "../../../client/cluster/environment-scope";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/cluster/jobs";
 import { askAny } from "../../../client/cluster/launcher";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
 import { shownNames, withAgentNames } from "../../../client/cluster/nodes";
-import { askReplicas, type ReplicaStatus, isHealthy } from "../../../client/cluster/replicas";
+import {
+  askAllReplicas,
+  askReplicas,
+  inScope,
+  type ReplicaStatus,
+  isHealthy,
+} from "../../../client/cluster/replicas";
 import { type PortState, portStates, portTable } from "../../../client/cluster/published-ports";
 import {
   askRouters,
@@ -127,7 +134,8 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const replicas = await askReplicas(cluster);
+  const all = await askAllReplicas(cluster);
+  const replicas = inScope(cluster, all);
   const [volumes, faults, routers, { jobs }, machines, reboots] = await Promise.all([
     askVolumes(cluster),
     storageFaults(cluster, replicas),
@@ -151,6 +159,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     ...jobRemarks(jobs),
     ...reboots,
     ...outdatedLines(cluster),
+    ...environmentRemarks(cluster, all),
   ];
   return {
     lines: json

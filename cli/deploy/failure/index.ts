@@ -29,6 +29,7 @@ export interface Invocation {
     readonly pull?: boolean;
     readonly repair?: boolean;
     readonly start?: boolean;
+    readonly promotion?: { readonly from: string };
     /** More flags of the command, as the user would type them. */
     readonly flags?: readonly string[];
   };
@@ -44,6 +45,7 @@ export function commandLine(
     ...["npx", COMMAND, command, ...names.map(shellWord), ...(options.flags ?? [])],
     ...(["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
     ...(options.start === false ? ["--no-start"] : []),
+    ...(options.promotion ? ["--from", options.promotion.from] : []),
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),
     ...(options.varFile ?? []).map((file) => `--var-file ${shellWord(file)}`),

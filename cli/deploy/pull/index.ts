@@ -8,6 +8,7 @@ import { progress } from "../../../client/terminal/print";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { deployedClusters } from "../deployed-clusters";
+import type { Promotion } from "../promotion";
 import type { Session } from "../session";
 import type { Job, Tasks } from "../summary/tasks";
 import { type Followers, followersOf, followingJobs } from "./followers";
@@ -19,6 +20,7 @@ import { askRegistries } from "./registries";
  *
  * @param named the services and jobs to pull
  * @param awaited jobs that are pulled with them if they have the same tag, such as a migration
+ * @param promotion gives the digests of another environment, in place of the registries
  * @returns also the services and the jobs that follow the pulled ones
  * @throws Error if the masters or a registry cannot be asked
  */
@@ -28,7 +30,8 @@ export async function findPulls(
   tasks: Tasks,
   named: readonly Job[],
   awaited: readonly Job[],
-): Promise<(Pulled & { followers: Followers; jobs: Job[] })[]> {
+  promotion?: Promotion,
+): Promise<(Pulled & { followers?: Followers; jobs: Job[] })[]> {
   const { signal } = session.stop;
   const all = [];
   for (const output of named.length === 0 ? [] : await deployedClusters(planned, signal)) {
@@ -38,10 +41,16 @@ export async function findPulls(
     const pins = await askPins(cluster);
     const own = taggedTasks(named.filter(isHere), pins);
     const tags = new Set(own.map(({ tag }) => tag));
-    if (tags.size > 0) progress(`${planned.name}: asking the registries for ${plural(tags.size, "tag")}`);
+    if (tags.size > 0 && promotion === undefined)
+      progress(`${planned.name}: asking the registries for ${plural(tags.size, "tag")}`);
     const tagged = [...own, ...taggedTasks(awaited.filter(isHere), pins).filter(({ tag }) => tags.has(tag))];
-    const found = await askRegistries(cluster, [...tags], signal);
-    const pulled = newDigests(tagged, found, Boolean(process.env[SIMULATED_VARIABLE]));
+    const pulled =
+      promotion?.digests(planned, tagged) ??
+      newDigests(
+        tagged,
+        await askRegistries(cluster, [...tags], signal),
+        Boolean(process.env[SIMULATED_VARIABLE]),
+      );
     const names = pulled.pulls.map(({ name }) => name);
     const jobs = followingJobs(tasks.all.filter(isHere), names);
     pulled.replaced.push(...jobs.flatMap(({ version }) => version?.address ?? []));
@@ -54,7 +63,10 @@ export async function findPulls(
     );
     all.push({ ...pulled, followers, jobs });
   }
-  return all;
+  // A stack that was never deployed has no tags to move, but must begin with the tested digests.
+  return promotion === undefined || all.length > 0
+    ? all
+    : [{ ...promotion.digests(planned, taggedTasks(named, [])), jobs: [] }];
 }
 
 /** Only the stack that creates a cluster names its agents. */

@@ -31,6 +31,8 @@ export interface DeployPlan
   extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
+  /** With `--from`: where the images come from, by the addresses of their resources. */
+  readonly promoted?: ReadonlyMap<string, string>;
   /** The services to restart once it is applied. */
   readonly followers?: readonly Followers[];
 }
@@ -42,7 +44,7 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, pulls, pending, access, notes: known = [] }: DeployPlan,
+  { plan = {}, template, pulls, promoted, pending, access, notes: known = [] }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
@@ -61,7 +63,10 @@ export function summarize(
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
     access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
-    images: imageItems(changes),
+    images: imageItems(changes).map((item) => {
+      const detail = promoted?.get(item.addresses[0] ?? "");
+      return detail === undefined ? item : { ...item, action: "promote" as const, detail };
+    }),
     uploads,
     data: [...storedData(changes, volumes), ...containerData(services, machines)],
   };

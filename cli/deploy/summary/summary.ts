@@ -10,7 +10,7 @@ export interface Summary {
     /** Set if the task loses a link, a network or another permission. */
     readonly removes?: true;
   })[];
-  readonly images: readonly Item<"build" | "check">[];
+  readonly images: readonly Item<"build" | "check" | "promote">[];
   /** Folders and files of this computer that go into volumes. */
   readonly uploads: readonly Item<"upload" | "check">[];
   /** Lines that name the changes that are not uploaded, and how to settle them. */

@@ -52,7 +52,9 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
       };
       const values = () => Object.keys(template.variable ?? {}).flatMap((name) => valueOf(name) ?? []);
       const name = output.name as string;
-      const isGuest = clusterSummaries(template).some(([path, one]) => path === output.path && one.isImported);
+      const isGuest = clusterSummaries(template).some(
+        ([path, one]) => path === output.path && one.isImported,
+      );
       return { name, home, stacks, hasOwnSecret, login, values, ...(isGuest && { isGuest }) };
     });
   });

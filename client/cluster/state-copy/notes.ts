@@ -55,7 +55,8 @@ export class StateNotes {
 
   /** Removes the state, with its notes. Backups stay. */
   public remove(): void {
-    for (const ending of ["", ".synced", ".pending", ".refused"]) fs.rmSync(this.file + ending, { force: true });
+    for (const ending of ["", ".synced", ".pending", ".refused"])
+      fs.rmSync(this.file + ending, { force: true });
   }
 
   /** The text of the state, or of a file beside it; empty if that is missing. */

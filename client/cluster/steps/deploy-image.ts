@@ -2,7 +2,13 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { FORMAT_OPTION } from "../../../lib/contracts/format";
-import { type EcrRepository, FOLDER_REGISTRY, type ImageBuild } from "../../../lib/contracts/image-build";
+import {
+  type EcrRepository,
+  FOLDER_REGISTRY,
+  type ImageBuild,
+  PROMOTED_VARIABLE,
+  type PromotedImages,
+} from "../../../lib/contracts/image-build";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { isOnPath } from "../../terminal/find-program";
 import { progress } from "../../terminal/print";
@@ -27,6 +33,11 @@ export function inBuildTurn({ tag }: ImageBuild, build: () => Promise<void>): Pr
   return inTurn(`build-${tag}`, build);
 }
 
+/** The image that `deploy --from` has chosen in place of a build. */
+export function promotedImage({ tag }: ImageBuild): PromotedImages[string] {
+  return (JSON.parse(process.env[PROMOTED_VARIABLE] || "{}") as PromotedImages)[tag];
+}
+
 /** One master gets the layers that it lacks, and the others copy them from there. */
 async function uploadToMasters(
   { launchers, machines }: Connection,
@@ -34,17 +45,38 @@ async function uploadToMasters(
   root: string,
 ): Promise<void> {
   const image = `${FOLDER_REGISTRY}/${build.name}:${build.tag}`;
-  const answers = await launchers.all("find-image", { image });
-  if (answers.some(({ isStored }) => isStored))
-    routine(`${path.basename(image)}: a master has it, so nothing is built`);
-  else {
-    const [builder, folder] = [Builder.choose(), scratchFolder()];
-    await inBuildTurn(build, () => builder.build(image, build.files, () => builder.save(image, folder)));
-    const master = (machines.find((_, index) => answers[index]?.isLeading) ?? machines[0]) as Machine;
-    await upload(launchers, { master, root, image, folder });
+  const [name, promoted] = [path.basename(image), promotedImage(build)];
+  const find = () => launchers.all("find-image", { image });
+  let answers = await find();
+  const isStored = () => answers.some((one) => one.isStored);
+  if (!isStored()) {
+    await inBuildTurn(build, async () => {
+      // The step before this one may have stored it under another name.
+      answers = await find();
+      if (isStored()) return;
+      if (promoted !== undefined && promoted.folder === undefined)
+        throw new Error(`${name}: the masters no longer have the tested image; deploy again`);
+      const folder = promoted?.folder ?? (await buildInto(scratchFolder(), image, build));
+      const master = (machines.find((_, index) => answers[index]?.isLeading) ?? machines[0]) as Machine;
+      await upload(launchers, { master, root, image, folder });
+    });
   }
+  if (isStored()) routine(`${name}: a master has it, so nothing is built`);
+  if (
+    promoted !== undefined &&
+    (await find()).some(({ digest = promoted.digest }) => digest !== promoted.digest)
+  )
+    throw new Error(
+      `${name}: the masters have another image of this version than the tested one; deploy again`,
+    );
   // A new master learns of the earlier versions.
   await launchers.all("keep-image", { image, versions: answers.flatMap(({ versions }) => versions) });
+}
+
+async function buildInto(folder: string, image: string, { files }: ImageBuild): Promise<string> {
+  const builder = Builder.choose();
+  await builder.build(image, files, () => builder.save(image, folder));
+  return folder;
 }
 
 /** An upload that breaks keeps its whole layers, so the next one goes on from there. */
@@ -94,6 +126,8 @@ async function pushToEcr(launchers: Launchers, build: ImageBuild, repository: Ec
       "pushing an image to Amazon ECR needs the AWS CLI on this computer; install it, and deploy again",
     );
   if (ecr.has(build.tag)) return routine(`${name}: Amazon ECR has it, so nothing is built`);
+  if (promotedImage(build) !== undefined)
+    throw new Error(`${name}: an image cannot be promoted to Amazon ECR`);
   const builder = Builder.choose();
   // Attestations would be images without a tag, which stay when their image is deleted.
   const variables = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };

@@ -3,7 +3,7 @@ import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { Builder } from "./builder";
 import { withLaunchers } from "./deploy/connection";
-import { inBuildTurn } from "./deploy-image";
+import { inBuildTurn, promotedImage } from "./deploy-image";
 import { mayBeDestroy, oncePerRun } from "./terraform-run";
 
 /**
@@ -33,7 +33,8 @@ async function buildNewImages(input: Omit<StepInputs["try-builds"], "service">):
     known = (await launchers.each({ waits: false }, "known-images", {})).flatMap(({ result = [] }) => result);
   });
   for (const build of input.builds) {
-    if (known.some((image) => image.endsWith(`/${build.name}:${build.tag}`))) continue;
+    if (promotedImage(build) !== undefined || known.some((image) => image.endsWith(`:${build.tag}`)))
+      continue;
     const builder = Builder.choose();
     await inBuildTurn(build, () => builder.try(build));
   }

@@ -42,10 +42,16 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
   // People run Compose in the file's folder, but deploy from that of the project.
   const start = isFolder(first) ? first : dirname(first);
   const { environment } = source;
-  const known = new Map([["PWD", start], [ENVIRONMENT_VARIABLE, environment?.name]]);
+  const known = new Map([
+    ["PWD", start],
+    [ENVIRONMENT_VARIABLE, environment?.name],
+  ]);
   const lookup: Lookup = (name) => known.get(name) ?? source.shell(name);
   const envFiles = source.envFiles ?? envFilesOf(lookup, start);
-  const reading = withEnvFiles({ findings, budget: new Budget(), lookup, folder: start, environment }, envFiles);
+  const reading = withEnvFiles(
+    { findings, budget: new Budget(), lookup, folder: start, environment },
+    envFiles,
+  );
   const usual = { files: source.files.flatMap(expanded), reading };
   const list = reading.lookup("COMPOSE_FILE");
   if (isFolder(first)) findings.variables.add("COMPOSE_FILE", list, true);

@@ -8,11 +8,13 @@ export interface StoredVersion {
 
 /** The requests with which a deploy brings an image to the masters. */
 export interface ImageStoreRequests {
-  /** Makes the master serve images. `versions` are those of all images. */
+  /** Makes the master serve images. An image with the same tag under another name is the same. `versions` are those of all images. */
   "find-image": {
     params: { readonly image: string };
     result: {
       readonly isStored: boolean;
+      /** That of its configuration, which Docker calls its id. */
+      readonly digest?: string;
       readonly versions: readonly StoredVersion[];
       readonly isLeading: boolean;
     };
@@ -22,7 +24,12 @@ export interface ImageStoreRequests {
     params: { readonly configuration: string };
     result: readonly { readonly number: number; readonly digest: string }[];
   };
-  /** Stores an image whose layers have arrived. */
+  /** The configuration of a stored image, and the paths of its layers; null if this master lacks it. */
+  "locate-image": {
+    params: { readonly image: string };
+    result: { readonly configuration: string; readonly layers: readonly string[] } | null;
+  };
+  /** Stores an image whose layers have arrived, unless another one with its tag has come first. */
   "add-image": { params: { readonly image: string; readonly configuration: string }; result: null };
   /** Copies an image and its earlier versions from other masters, and removes the images that nothing needs. */
   "keep-image": {

@@ -47,6 +47,8 @@ export interface KnownImages {
   readonly failed: readonly string[];
   /** The earlier versions for which the builder made the same image as for a wanted one. */
   readonly same: readonly string[];
+  /** The digests of the configurations of all stored images, by their names with registry and tag. */
+  readonly digests?: Readonly<Record<string, string>>;
 }
 
 /** The command of a backup job. */

@@ -10,6 +10,7 @@ import { imageOf, type TaskInfo } from "../../runtime/model/definition";
 import type { Task, View } from "../../runtime/model/view";
 import type { Host, Store } from "../../runtime/system/ports";
 import { readNote } from "../commands/reports/sandbox";
+import { isRebuilt } from "./rebuilt-images";
 
 export const pinsFolder = ({ paths }: Store): string => `${paths.root}/pins`;
 
@@ -53,6 +54,8 @@ export function writePin(host: Store, name: string, tag: string, digest: string)
 /** A definition of a service or a job, with the image that it must start. */
 export function pinned(host: Store, name: string, definition: TaskInfo, { agents }: View): TaskInfo {
   const tag = tagOf(definition);
+  const image = imageOf(definition) ?? "";
+  if (isRebuilt(host, image)) return withCachedImage(definition, image, false);
   if (tag === undefined) return definition;
   const digest = digestOf(host, name, definition);
   if (digest !== undefined) return withCachedImage(definition, `${tag}@${digest}`);
@@ -63,9 +66,9 @@ export function pinned(host: Store, name: string, definition: TaskInfo, { agents
     : definition;
 }
 
-function withCachedImage(definition: TaskInfo, name: string): TaskInfo {
+function withCachedImage(definition: TaskInfo, name: string, cached = true): TaskInfo {
   const { container } = definition;
-  const image = { type: "DOCKER", cached: true, docker: { name } } as const;
+  const image = { type: "DOCKER", cached, docker: { name } } as const;
   return { ...definition, container: { ...container, mesos: { ...container.mesos, image } } };
 }
 

@@ -15,7 +15,10 @@ export class EnvironmentStack extends TerraformStack {
   constructor(production: TerraformStack, name: string) {
     const app = App.of(production);
     if (app.node.tryFindChild(name) !== undefined)
-      throw new ValidationError(production, `the environment ${name} has the name of a stack; rename one of them`);
+      throw new ValidationError(
+        production,
+        `the environment ${name} has the name of a stack; rename one of them`,
+      );
     super(app, name);
     this.node.addValidation({ validate: () => stateProblems(this, production) });
     // cdktf lists the stacks before it calls anything of them.
@@ -50,18 +53,27 @@ export function resolvedIn<Value>(stack: TerraformStack, value: unknown): Value 
 
 /** The place of a stack's state, as in its block `terraform`. Call it once the program is complete. */
 export function stateSettings(stack: TerraformStack): Settings {
-  const { terraform: own } = resolvedIn<{ terraform: Settings }>(stack, stack.ensureBackendExists().toTerraform());
+  const { terraform: own } = resolvedIn<{ terraform: Settings }>(
+    stack,
+    stack.ensureBackendExists().toTerraform(),
+  );
   const overrides = (stackOverride(stack, "terraform") ?? {}) as Settings;
   const types = Object.entries({ ...own.backend, ...overrides.backend });
-  const backends = types.flatMap(([type, config]) => (config ? [[type, { ...own.backend?.[type], ...config }]] : []));
-  return { backend: Object.fromEntries(backends) as Record<string, Block>, cloud: overrides.cloud ?? own.cloud };
+  const backends = types.flatMap(([type, config]) =>
+    config ? [[type, { ...own.backend?.[type], ...config }]] : [],
+  );
+  return {
+    backend: Object.fromEntries(backends) as Record<string, Block>,
+    cloud: overrides.cloud ?? own.cloud,
+  };
 }
 
 function stateProblems(stack: TerraformStack, production: TerraformStack): string[] {
   const [own, other] = [stateSettings(stack), stateSettings(production)];
   const isLocal = ({ backend, cloud }: Settings) => cloud === undefined && backend?.local !== undefined;
   const fix = "give environment.stack a backend whose key or path has environment.name in it";
-  if (isDeepStrictEqual(own, other)) return [`an environment must have a state of its own, got production's; ${fix}`];
+  if (isDeepStrictEqual(own, other))
+    return [`an environment must have a state of its own, got production's; ${fix}`];
   // The next clone would not find it, and create the environment again.
   if (isLocal(own) && !isLocal(other))
     return [`an environment must have a remote state if production has one, got a local one; ${fix}`];

@@ -49,7 +49,13 @@ export class Environment extends Construct {
     this.isProduction = this.name === PRODUCTION;
     this.isPreview = isPreview(this.name);
     const stack = this.isProduction ? production : new EnvironmentStack(production, this.name);
-    registerEnvironments({ names, chosen: this.name, production: production.node.id, stack, ownClusters: [] });
+    registerEnvironments({
+      names,
+      chosen: this.name,
+      production: production.node.id,
+      stack,
+      ownClusters: [],
+    });
     writeAtSynth(stack, (folder) => recordEnvironments(stack, folder));
     this.stack = stack;
   }
@@ -70,17 +76,25 @@ export class Environment extends Construct {
         `'cluster' must be a MesosCluster or a HostCluster, got a value of type ${typeof cluster}`,
       );
     if (TerraformStack.of(cluster) === this.stack) return cluster;
-    return childOf(this.stack, `Cluster-${cluster.clusterName}`, (id) => guestCluster(this.stack, id, cluster));
+    return childOf(this.stack, `Cluster-${cluster.clusterName}`, (id) =>
+      guestCluster(this.stack, id, cluster),
+    );
   }
 }
 
 /** An earlier task may have read production's secrets, and has not been checked for its name. */
 function requireFirst(environment: Construct): void {
   if (environmentsOf(environment) !== undefined)
-    throw new ValidationError(environment, "a program must have one Environment, got two; list all 'names' in one");
+    throw new ValidationError(
+      environment,
+      "a program must have one Environment, got two; list all 'names' in one",
+    );
   const [task] = environment.node.root.node
     .findAll()
     .flatMap((one) => (one instanceof Launcher ? one.teardown.names : []));
   if (task !== undefined)
-    throw new ValidationError(environment, `it must come before all tasks, got "${task}" before it; move it up`);
+    throw new ValidationError(
+      environment,
+      `it must come before all tasks, got "${task}" before it; move it up`,
+    );
 }

@@ -19,9 +19,13 @@ import { resolvedIn, stateSettings } from "./environment-stack";
 export function guestCluster(stack: TerraformStack, id: string, cluster: IMesosCluster): ImportedCluster {
   if (environmentAround(stack) === undefined)
     return new ImportedCluster(stack, id, (scope) => referToCluster(scope, cluster, {}));
-  const refer = (scope: Construct) => ({ ...(fromProgram(cluster) ?? fromState(scope, cluster)), original: cluster });
+  const refer = (scope: Construct) => ({
+    ...(fromProgram(cluster) ?? fromState(scope, cluster)),
+    original: cluster,
+  });
   const guest = new ImportedCluster(stack, id, refer);
-  if (cluster instanceof HostCluster) new StateCopy(guest, "StateCopy", guest._launcher, guest._launcher.hosts, false);
+  if (cluster instanceof HostCluster)
+    new StateCopy(guest, "StateCopy", guest._launcher, guest._launcher.hosts, false);
   return guest;
 }
 
@@ -40,7 +44,8 @@ function fromState(scope: Construct, cluster: IMesosCluster): ClusterReference {
   const [home, { output }] = [TerraformStack.of(cluster), Launcher.of(cluster)];
   const declared = resolvedIn<DeclaredOutput>(home, output.value());
   const folder = resolve(App.of(home).outdir, "stacks", home.node.id);
-  const reader = () => stateReader(scope, { folder, template: { terraform: stateSettings(home) } }, "default");
+  const reader = () =>
+    stateReader(scope, { folder, template: { terraform: stateSettings(home) } }, "default");
   const state = new ProjectState(scope, "State", reader, output.name);
   const title = terraformLiteral(`The cluster ${cluster.clusterName} of the stack ${home.node.id}`);
   const values = new DeployedValues(declared, state, title);
@@ -49,8 +54,10 @@ function fromState(scope: Construct, cluster: IMesosCluster): ClusterReference {
     attributes,
     launcher: launcher && { ...launcher, borrowed: borrowedLists(declared, (name) => values.list(name)) },
     check: checkDeployed(scope, title, state, values, {
-      missing: "Deploy that stack first. If it is deployed, this folder lacks its state: run npx cdktf-mesos status.",
-      differs: (differences) => `differs from your program in ${differences}. Deploy that stack first, or run git pull.`,
+      missing:
+        "Deploy that stack first. If it is deployed, this folder lacks its state: run npx cdktf-mesos status.",
+      differs: (differences) =>
+        `differs from your program in ${differences}. Deploy that stack first, or run git pull.`,
     }),
   };
 }

@@ -103,8 +103,7 @@ export function checkDeployed(
     },
     {
       condition: `\${${value} == null || length(${differences}) == 0}`,
-      errorMessage:
-        `${title} ${fixes.differs(`\${join(", ", ${differences})}`)}`,
+      errorMessage: `${title} ${fixes.differs(`\${join(", ", ${differences})}`)}`,
     },
   ];
   return new TerraformData(scope, "Deployed", { lifecycle: { precondition } });

@@ -8,6 +8,7 @@ import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { outputFormat } from "./format-gate";
 import { type SharedCluster, sharedOutput } from "./shared-cluster";
 import { addInternalOutput, outputListing } from "../../../private/internal-output";
+import { guestOn } from "../../../private/environments";
 import { RawBlock } from "../../../private/raw-block";
 import { deployedHashOf } from "../../../private/construct-paths";
 
@@ -59,6 +60,7 @@ export class ClusterOutput extends Construct {
       masters: masters.map(machineOutput),
       agents: agents.map(machineOutput),
       node_addresses: props.addresses?.(),
+      environment: guestOn(cluster),
       outdated,
       format,
       reboot_hours: props.rebootHours,

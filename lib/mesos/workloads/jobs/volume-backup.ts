@@ -84,7 +84,11 @@ export class VolumeBackup extends Construct {
     if (repository !== undefined) requireOwnName(this, "repository", repository);
 
     const { cluster, folder, resource } = volume._place;
-    const named = { ...shared, cluster: cluster as IMesosCluster, jobName: props.jobName ?? `backup-${volume.volumeName}` };
+    const named = {
+      ...shared,
+      cluster: cluster as IMesosCluster,
+      jobName: props.jobName ?? `backup-${volume.volumeName}`,
+    };
     const own = withOwnNames(this, named);
     this.jobName = own.jobName;
     const backups = agent.allowBackups(volume);

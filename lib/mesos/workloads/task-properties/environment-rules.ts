@@ -25,11 +25,15 @@ export function withOwnNames<Props extends Names>(scope: Construct, props: Props
   });
   if (guestOn(cluster) === undefined) return props;
   const own = (name: string) => nameOn(cluster, name);
-  const mentioned = MENTIONED.flatMap((key) => (Array.isArray(props[key]) ? [[key, props[key].map(own)]] : []));
+  const mentioned = MENTIONED.flatMap((key) =>
+    Array.isArray(props[key]) ? [[key, props[key].map(own)]] : [],
+  );
   return {
     ...props,
     ...Object.fromEntries([...declared, ...mentioned]),
-    ...(Array.isArray(links) && { links: links.map((link) => link && { ...link, taskName: own(link.taskName) }) }),
+    ...(Array.isArray(links) && {
+      links: links.map((link) => link && { ...link, taskName: own(link.taskName) }),
+    }),
   } as Props;
 }
 
@@ -41,6 +45,13 @@ export function validateGuest(scope: Construct, { cluster, routes, hostPorts }: 
   if (hostPorts.length > 0) throw invalid(scope, "hostPorts", `be empty ${where}`, hostPorts, "use a route");
   for (const route of routes) {
     if (route.host !== undefined) requireOwnName(scope, "routes.host", route.host);
-    else throw invalid(scope, "routes", `have a 'host' ${where}`, route.path ?? "/", `add one like "${guest}.example.com"`);
+    else
+      throw invalid(
+        scope,
+        "routes",
+        `have a 'host' ${where}`,
+        route.path ?? "/",
+        `add one like "${guest}.example.com"`,
+      );
   }
 }

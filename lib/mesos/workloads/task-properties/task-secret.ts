@@ -1,6 +1,7 @@
 import type { Construct } from "constructs";
 import { WORD_PREFIX } from "../../../contracts/definition-format";
 import { validateSecret } from "../../../private/secret-check";
+import { CommandSecrets } from "./command-secrets";
 import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
 import { VARIABLE_NAME } from "./text-checks";
@@ -42,6 +43,21 @@ export class TaskSecret {
    */
   public static fromTerraform(value: string): TaskSecret {
     return new TaskSecret(value);
+  }
+
+  /**
+   * The output of a command on the computer that deploys, such as `["op", "read", "op://production/database/password"]`.
+   *
+   * Each synth runs it in the project's folder, without a shell, for at most 120 seconds. The secret is its standard output, without a
+   * last line break. It is in neither the configuration, the state nor a saved plan, but in a file of `cdktf.out` that only you can read.
+   * A new value restarts the task. If the command fails, the synth reports an error.
+   *
+   * @param scope the task's stack, or a construct in it
+   * @param command the program and its arguments. In another `Environment` than production, they must have its name
+   * @throws ValidationError if the command is empty, or has a token
+   */
+  public static fromCommand(scope: Construct, command: string[]): TaskSecret {
+    return new TaskSecret(CommandSecrets.outputOf(scope, command));
   }
 
   /**

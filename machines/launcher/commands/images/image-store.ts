@@ -24,6 +24,11 @@ const MEDIA = "application/vnd.docker";
 
 export const imagesFolder = ({ paths }: Host): string => `${paths.root}/images`;
 
+/** The digests of a stored image: first that of its configuration, which identifies it, and then those of its layers. */
+export function blobsOf(host: Host, image: string): string[] {
+  return digestsIn(host.files.read(`${imagesFolder(host)}/manifests/${image}`));
+}
+
 /** Images are named `NAME:TAG` here. */
 export class ImageStore {
   public readonly folder: string;
@@ -36,8 +41,25 @@ export class ImageStore {
     for (const part of ["blobs", "manifests"]) host.files.makeFolder(`${this.folder}/${part}`, 0o700);
   }
 
-  public has(image: string): boolean {
-    return this.refresh(`manifests/${image}`);
+  /** Whether an image is here. A tag is a hash of the build's input, so one of another name is taken over: a second build would differ. */
+  public async has(image: string): Promise<boolean> {
+    if (this.refresh(`manifests/${image}`)) return true;
+    const { files } = this.host;
+    const tag = image.slice(image.indexOf(":"));
+    const [same] = files
+      .list(`${this.folder}/manifests`)
+      .filter((name) => name.endsWith(tag))
+      .sort();
+    const manifest = same && files.read(`${this.folder}/manifests/${same}`);
+    if (manifest) await this.put(`manifests/${image}`, manifest);
+    return Boolean(manifest);
+  }
+
+  /** The configuration of an image, and the paths of its layers; undefined if it is not here. */
+  public locate(image: string): { configuration: string; layers: string[] } | undefined {
+    const [own, ...layers] = blobsOf(this.host, image).map((digest) => `${this.folder}/blobs/${digest}`);
+    const configuration = own && this.host.files.read(own);
+    return configuration && this.refresh(`manifests/${image}`) ? { configuration, layers } : undefined;
   }
 
   /** The layers of a configuration that are not here, each with its first position, counted from 1. */
@@ -61,8 +83,9 @@ export class ImageStore {
     });
   }
 
-  /** Adds an image whose layers are here. Mesos refuses a manifest without sizes. */
+  /** Adds an image whose layers are here, unless another deploy has been faster. Mesos refuses a manifest without sizes. */
   public async add(image: string, configuration: string): Promise<void> {
+    if (await this.has(image)) return;
     if (this.missing(configuration).size > 0)
       throw new Failure(`a layer of ${image} is missing; deploy again`);
     const own = `sha256:${sha256(configuration)}`;

@@ -5,10 +5,11 @@ import type { ImageStoreRequests } from "../../../../lib/contracts/requests/imag
 import type { Handlers } from "../../api/handler";
 import { isDamaged } from "../../model/damage";
 import { isDigest } from "../../pins/pins";
+import { noteStored } from "../../pins/rebuilt-images";
 import type { LargeFiles } from "../../system/large-files";
 import { linkAsset, unlinkAsset } from "../assets";
 import { type Command, type Context, Failure, holding, leadsNow } from "../command";
-import { ASSET, imagesFolder, ImageStore } from "./image-store";
+import { ASSET, blobsOf, imagesFolder, ImageStore } from "./image-store";
 import { addVersions, formatVersions, readVersions, repositoryOf } from "./versions";
 
 const REGISTRY = `${FOLDER_REGISTRY}/`;
@@ -48,7 +49,8 @@ export function imageStoreHandlers(large: LargeFiles): Handlers<ImageStoreReques
         );
       store.dropDamaged();
       return {
-        isStored: store.has(name),
+        isStored: await store.has(name),
+        digest: blobsOf(context, name)[0],
         versions: readVersions(context),
         isLeading: await leadsNow(context),
       };
@@ -56,6 +58,7 @@ export function imageStoreHandlers(large: LargeFiles): Handlers<ImageStoreReques
     "missing-layers": withStore(async (_, store, { configuration }) =>
       [...store.missing(configuration)].map(([digest, number]) => ({ number, digest })),
     ),
+    "locate-image": withStore(async (_, store, { image }) => store.locate(storedName(image)) ?? null),
     "add-image": withStore(async (_, store, { image, configuration }) => {
       await store.add(storedName(image), configuration);
       return null;
@@ -105,6 +108,7 @@ async function keep(context: Context, store: ImageStore, image: string): Promise
   const name = repositoryOf(image);
   context.files.makeFolder(deployedFolder(context), 0o700);
   context.files.write(`${deployedFolder(context)}/${name}`, `${image}\n`);
+  noteStored(context, image, blobsOf(context, image)[0] ?? "");
   for (const earlier of earlierImages(context).filter((one) => repositoryOf(one) === name))
     if (!(await store.copy(earlier))) context.log(`no master has the earlier version ${earlier} any more`);
 }

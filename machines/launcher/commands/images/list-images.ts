@@ -1,3 +1,4 @@
+import { FOLDER_REGISTRY } from "../../../../lib/contracts/image-build";
 import { isFolderImage } from "../../../../lib/contracts/pin-format";
 import type { KnownImages } from "../../../../lib/contracts/requests/reports";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
@@ -6,7 +7,7 @@ import type { Handler } from "../../api/handler";
 import { jobNames } from "../../jobs/job-files";
 import { readDefinition, readServices } from "../../model/declared";
 import { hasFailed } from "./failed-versions";
-import { imagesFolder } from "./image-store";
+import { blobsOf, imagesFolder } from "./image-store";
 import { declaredJob, laterThanEarlier, readVersions, repositoryOf } from "./versions";
 
 export const listImages: Handler<"images"> = {
@@ -32,7 +33,10 @@ export const listImages: Handler<"images"> = {
     const same = earlier
       .map(({ image }) => image)
       .filter((image) => !inUse.includes(image) && inUse.some((other) => isSame(context, image, other)));
-    return { earlier, users, failed: inUse.filter((image) => hasFailed(context, image)), same };
+    const digests: Record<string, string> = {};
+    for (const name of context.files.list(`${imagesFolder(context)}/manifests`))
+      for (const digest of blobsOf(context, name).slice(0, 1)) digests[`${FOLDER_REGISTRY}/${name}`] = digest;
+    return { earlier, users, failed: inUse.filter((image) => hasFailed(context, image)), same, digests };
   },
 };
 

@@ -1,0 +1,106 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { removedStacks } from "../../../cli/deploy/removed-stacks";
+import { guestScope, isInScope, scopeOn } from "../../../client/cluster/environment-scope";
+import { requireOwnMachines } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { hasOtherManifest } from "../../../client/stacks/current-stacks";
+import { inEnvironment, nameStacks } from "../../../client/stacks/environments";
+import { setOtherStacksAside } from "../../../client/stacks/known-stacks";
+import { readManifest } from "../../../client/stacks/manifest";
+import { stackNamed, stackNames } from "../../../client/stacks/stack-files";
+import { ENVIRONMENTS_FILE, NAMED_VARIABLE } from "../../../lib/contracts/environment-format";
+import { writeProject } from "../../compose/projects";
+
+const NAMES = ["staging", "pr-*"];
+
+/** Writes a deployed stack, as the last synth. */
+function synth(project: string, name: string, names = NAMES): void {
+  const [folder, path] = [
+    join(project, "cdktf.out/stacks", name),
+    join(project, `terraform.${name}.tfstate`),
+  ];
+  const write = (file: string, value: object) => fs.writeFileSync(file, JSON.stringify(value));
+  fs.mkdirSync(folder, { recursive: true });
+  write(join(folder, "cdk.tf.json"), { terraform: { backend: { local: { path } } } });
+  const chosen = name === "blog" ? "production" : name;
+  write(join(folder, ENVIRONMENTS_FILE), { names, chosen, production: "blog", ownClusters: [] });
+  write(join(folder, "../../manifest.json"), {
+    stacks: { [name]: { name, constructPath: name, dependencies: [], annotations: [] } },
+  });
+  const resource = {
+    mode: "managed",
+    type: "null_resource",
+    name: "a",
+    instances: [{ attributes: { id: name } }],
+  };
+  write(path, { version: 4, lineage: name, serial: 1, resources: [resource] });
+}
+
+function projectWith(...stacks: string[]): string {
+  const project = writeProject({});
+  for (const name of stacks) synth(project, name);
+  return project;
+}
+
+const removedIn = async (project: string) =>
+  (await removedStacks(project, readManifest(project), new AbortController().signal)).map(({ name }) => name);
+
+afterEach(() => Reflect.deleteProperty(process.env, NAMED_VARIABLE));
+
+describe("the stacks of a project with environments", () => {
+  it("are production's, unless a command or the shell names another", async () => {
+    const project = projectWith("blog", "pr-1", "staging");
+
+    expect([stackNames(project), stackNamed(project, "production")]).toEqual([["blog"], "blog"]);
+    expect(await inEnvironment("pr-1", async () => stackNames(project))).toEqual(["pr-1"]);
+    nameStacks(["staging/web"]);
+    expect(stackNames(project)).toEqual(["staging"]);
+  });
+
+  it("never take staging for production, even if it is the only one", () => {
+    const project = projectWith("staging");
+
+    expect([stackNames(project), hasOtherManifest(project)]).toEqual([[], true]);
+  });
+
+  it.each(["blog", "staging"])("are left alone by a deploy of %s", async (name) => {
+    const project = projectWith("blog", "pr-1", "staging", name);
+    nameStacks([name]);
+
+    setOtherStacksAside(project, [name]);
+
+    expect(await removedIn(project)).toEqual([]);
+    for (const one of ["blog", "pr-1", "staging"])
+      expect(fs.readdirSync(join(project, "cdktf.out/stacks", one))).toContain("cdk.tf.json");
+  });
+
+  it("count as removed once the program no longer lists them", async () => {
+    const project = projectWith("pr-1", "staging");
+    synth(project, "blog", ["pr-*"]);
+
+    expect(await removedIn(project)).toEqual(["staging"]);
+  });
+});
+
+describe("the scope of a command", () => {
+  const record = { names: NAMES, chosen: "production", production: "blog", ownClusters: [] };
+  const seen = (scope: DeployedCluster["scope"]) =>
+    ["web", "staging-web", "pr-1-web", "pr-12-web"].filter((name) => isInScope({ scope }, name));
+
+  it("has only the services of its environment", () => {
+    expect([scopeOn("blog", record), guestScope("staging"), guestScope("pr-1")].map(seen)).toEqual([
+      ["web"],
+      ["staging-web"],
+      ["pr-1-web"],
+    ]);
+  });
+
+  it("has all on a cluster of its own, and for a change of machines", () => {
+    expect(scopeOn("test", { ...record, chosen: "staging", ownClusters: ["test"] })).toBeUndefined();
+    expect(requireOwnMachines({ scope: record } as unknown as DeployedCluster).scope).toBeUndefined();
+    expect(() => requireOwnMachines({ scope: guestScope("staging") } as DeployedCluster)).toThrow(
+      /for production/,
+    );
+  });
+});

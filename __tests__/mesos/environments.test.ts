@@ -1,0 +1,396 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
+import { LocalBackend, S3Backend, TerraformStack, TerraformVariable, Testing } from "cdktf";
+import {
+  ComposeApplication,
+  Environment,
+  HostCluster,
+  type IMesosCluster,
+  MesosJob,
+  MesosTask,
+  type MesosTaskProps,
+  TaskImage,
+  TaskSecret,
+  Volume,
+  VolumeBackup,
+} from "../../lib";
+import { ENVIRONMENT_VARIABLE, environmentOf, NAMED_VARIABLE } from "../../lib/contracts/environment-format";
+import { metadataOf, type Template } from "../../client/stacks/template";
+import { withKnownImages } from "../compose/known-images";
+import { type Files, writeProject } from "../compose/projects";
+import { testCluster } from "../support/stacks";
+
+const NAMES = ["staging", "pr-*"];
+
+const hosts = (stack: TerraformStack, host = "192.0.2.11") =>
+  new HostCluster(stack, "Mesos", {
+    clusterName: "blog",
+    masters: [{ host }],
+    agents: [{ host }],
+    ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
+    router: { cidrs: ["0.0.0.0/0"] },
+  });
+
+function onAws(stack: TerraformStack): IMesosCluster {
+  new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+  return testCluster(stack, { router: { cidrs: ["0.0.0.0/0"] } });
+}
+
+/** A program as a command with these names runs it. */
+function program(
+  named: readonly string[],
+  create: (stack: TerraformStack) => IMesosCluster = hosts,
+  names = NAMES,
+) {
+  process.env[NAMED_VARIABLE] = JSON.stringify(named);
+  const outdir = writeProject({});
+  const app = Testing.app({ outdir });
+  const production = new TerraformStack(app, "blog");
+  const machines = create(production);
+  const environment = new Environment(production, "Environment", { names });
+  const { stack } = environment;
+  const cluster = environment.use(machines);
+  const task = (props: Partial<MesosTaskProps> = {}) =>
+    new MesosTask(stack, props.taskName ?? "web", {
+      cluster,
+      taskName: "web",
+      image: "nginx:1.27",
+      ...props,
+    });
+  const folder = join(outdir, "stacks", stack.node.id);
+  const synth = () => {
+    app.synth();
+    return JSON.parse(fs.readFileSync(join(folder, "cdk.tf.json"), "utf8")) as Template;
+  };
+  return { outdir, folder, production, environment, stack, cluster, task, synth };
+}
+
+const installed = (template: Template) =>
+  [...metadataOf(template).values()].flatMap(({ installs }) => installs ?? []);
+
+afterEach(() => {
+  for (const name of [NAMED_VARIABLE, ENVIRONMENT_VARIABLE]) Reflect.deleteProperty(process.env, name);
+});
+
+describe("the choice of an environment", () => {
+  it.each([
+    [[], "production"],
+    [["web", "blog"], "production"],
+    [["staging-web", "pr", "pr-", "pr-*", "pr-a-b", "PR-1"], "production"],
+    [["staging"], "staging"],
+    [["web", "pr-12"], "pr-12"],
+  ])("takes %j as %s", (named, name) => {
+    expect(program(named).environment).toMatchObject({
+      name,
+      isProduction: name === "production",
+      isPreview: name === "pr-12",
+    });
+  });
+
+  it("follows the variable, and never takes a wrong one as production", () => {
+    process.env[ENVIRONMENT_VARIABLE] = "staging";
+    expect(program([]).stack.node.id).toBe("staging");
+    expect(() => program(["blog"])).toThrow(
+      /one environment, got staging in CDKTF_MESOS_ENVIRONMENT, and production/,
+    );
+    process.env[ENVIRONMENT_VARIABLE] = "stagign";
+    expect(() => program([])).toThrow(/must be one of production, staging, pr-\*, got "stagign"/);
+  });
+
+  it("refuses two at once, and a long name of a preview", () => {
+    expect(() => program(["staging", "pr-1"])).toThrow(/got staging and pr-1/);
+    expect(() => program(["pr-1234567890123"])).toThrow(/at most 12 characters/);
+  });
+
+  it.each([
+    [[], /1 to 20 entries/],
+    [["eu-staging"], /be words/],
+    [["*"], /be words/],
+    [["production"], /leave out production/],
+    [["pr", "pr-*"], /another word/],
+    [["blog"], /production's stack/],
+  ])("refuses the names %j", (names, error) => {
+    expect(() => program([], hosts, names)).toThrow(error);
+  });
+
+  it("must come first, and once", () => {
+    const withTask = (stack: TerraformStack) => {
+      const cluster = hosts(stack);
+      new MesosTask(stack, "Early", { cluster, taskName: "early", image: "nginx:1.27" });
+      return cluster;
+    };
+    expect(() => program([], withTask)).toThrow(/before all tasks, got "early"/);
+    expect(() => new Environment(program([]).production, "Second", { names: ["test"] })).toThrow(
+      /one Environment/,
+    );
+  });
+
+  it("tells previews apart whose names begin alike", () => {
+    const owners = ["pr-1-web", "pr-12-web", "prometheus", "staging2-web"].map((one) =>
+      environmentOf(NAMES, one),
+    );
+    expect(owners).toEqual(["pr-1", "pr-12", "production", "production"]);
+  });
+});
+
+describe("production", () => {
+  it("has the same stack as without environments", () => {
+    const { task, synth } = program([]);
+    task({ routes: [{ port: 80 }] });
+    const outdir = writeProject({});
+    const app = Testing.app({ outdir });
+    const stack = new TerraformStack(app, "blog");
+    new MesosTask(stack, "web", {
+      cluster: hosts(stack),
+      taskName: "web",
+      image: "nginx:1.27",
+      routes: [{ port: 80 }],
+    });
+    app.synth();
+
+    const plain = JSON.parse(fs.readFileSync(join(outdir, "stacks/blog/cdk.tf.json"), "utf8")) as Template;
+    expect(synth().resource).toEqual(plain.resource);
+  });
+
+  it("cannot take the names of other environments", () => {
+    const { task, stack, cluster } = program([]);
+    expect(() => task({ taskName: "staging-web" })).toThrow(/'taskName' must not begin with .* staging/);
+    expect(() => new Volume(stack, "Data", { cluster, volumeName: "pr-data" })).toThrow(
+      /'volumeName' must not begin/,
+    );
+  });
+});
+
+describe("an environment on production's cluster", () => {
+  it("is the only stack of its synth, and on own hosts needs no other state", () => {
+    const { task, synth, outdir } = program(["staging"]);
+    task({ routes: [{ host: "staging.example.com", port: 80 }] });
+    const template = synth();
+
+    expect(fs.readdirSync(join(outdir, "stacks"))).toEqual(["staging"]);
+    expect(JSON.parse(fs.readFileSync(join(outdir, "manifest.json"), "utf8")).stacks).toEqual({
+      staging: expect.objectContaining({ dependencies: [] }),
+    });
+    expect(JSON.stringify(template)).not.toContain("terraform_remote_state");
+    expect(Object.values(template["//"]?.mesos_copies ?? {})).toMatchObject([{ stacks: ["staging"] }]);
+  });
+
+  it("has its own names for tasks, jobs, applications, volumes, images and variables, and links only to its own", () => {
+    const { task, stack, cluster, synth } = program(["staging"]);
+    const volume = new Volume(stack, "Data", { cluster, volumeName: "data" });
+    const secrets = { PASSWORD: TaskSecret.fromVariable(stack, "password") };
+    const database = task({
+      taskName: "database",
+      ports: [5432],
+      secrets,
+      volumes: [{ volume, path: "/data" }],
+    });
+    new MesosJob(stack, "Migrate", { cluster, jobName: "migrate", image: "nginx:1.27" });
+    const image = TaskImage.fromFolder(writeProject({ Dockerfile: "FROM scratch\n" }));
+    task({
+      image,
+      application: "site",
+      links: [{ taskName: "database", port: 5432 }],
+      startAfterJobs: ["migrate"],
+    });
+    const template = synth();
+    const web = installed(template).find(({ name }) => name === "staging-web");
+
+    expect([database.hostName, volume.volumeName]).toEqual([
+      expect.stringMatching(/^staging-database\./),
+      "staging-data",
+    ]);
+    expect(
+      installed(template)
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(["staging-database", "staging-migrate", "staging-web"]);
+    expect(JSON.parse(web?.spec ?? "")).toMatchObject({
+      application: "staging-site",
+      image: expect.stringContaining("/staging-blog:"),
+    });
+    expect(Object.keys(template.variable ?? {}).filter((name) => name.includes("password"))).toEqual([
+      "staging_password",
+    ]);
+  });
+
+  it.each<[string, Partial<MesosTaskProps>, RegExp]>([
+    ["a route for all hosts", { routes: [{ port: 80 }] }, /'routes' must have a 'host'/],
+    [
+      "a path of production's host",
+      { routes: [{ host: "example.com", path: "/a", port: 80 }] },
+      /the word "pr-1"/,
+    ],
+    ["the host of another preview", { routes: [{ host: "pr-12.example.com", port: 80 }] }, /the word "pr-1"/],
+    ["a port of the agents", { hostPorts: [8080] }, /'hostPorts' must be empty/],
+    [
+      "production's secret in AWS",
+      { secrets: { A: TaskSecret.fromParameter("/production/key") } },
+      /the word "pr"/,
+    ],
+  ])("refuses %s", (_, props, error) => {
+    expect(() => program(["pr-1"]).task(props)).toThrow(error);
+  });
+
+  it("refuses production's repository of backups", () => {
+    const { stack, cluster } = program(["staging"]);
+    const volume = new Volume(stack, "Data", { cluster, volumeName: "data" });
+    const props = {
+      volume,
+      schedule: "04:00",
+      timeZone: "UTC",
+      keep: 1,
+      password: TaskSecret.fromVariable(stack, "key"),
+    };
+
+    expect(() => new VolumeBackup(stack, "Shared", { ...props, repository: "/backups" })).toThrow(
+      /'repository' must have/,
+    );
+    expect(new VolumeBackup(stack, "Own", { ...props, repository: "/backups/staging" }).jobName).toMatch(
+      /^staging-/,
+    );
+  });
+
+  it("refuses a value of production's stack", () => {
+    const { task, production, synth } = program(["staging"]);
+    task({ environment: { NAME: new TerraformVariable(production, "name", {}).stringValue } });
+
+    expect(synth).toThrow(/must not use values of another stack, got one of blog/);
+  });
+
+  it.each([
+    ["staging", undefined, "keep"],
+    ["pr-1", undefined, "delete"],
+    ["pr-1", false, "keep"],
+  ])("in %s with deleteOnRemoval %s, a destroy will %s the data", (name, deleteOnRemoval, fate) => {
+    const { stack, cluster, synth } = program([name]);
+    new Volume(stack, "Data", { cluster, volumeName: "data", deleteOnRemoval });
+
+    expect(JSON.stringify(synth()).match(/"fate":"\w+"/g)).toEqual([`"fate":"${fate}"`]);
+  });
+
+  it("on AWS reads only the cluster's own output from production's state", () => {
+    const { task, production, stack, synth } = program(["staging"], onAws);
+    new S3Backend(production, { bucket: "states", key: "production", region: "eu-west-1" });
+    new S3Backend(stack, { bucket: "states", key: "staging", region: "eu-west-1" });
+    task({ routes: [{ host: "staging.example.com", port: 80 }] });
+    const template = synth();
+
+    expect(Object.values(template.data?.terraform_remote_state ?? {})).toMatchObject([
+      { backend: "s3", config: { key: "production" } },
+    ]);
+    expect(JSON.stringify(template)).not.toMatch(/cross-stack-output|aws_instance\./);
+  });
+
+  it("refuses production's state, and a local one beside a remote one", () => {
+    const [same, local] = [program(["staging"]), program(["staging"])];
+    for (const stack of [same.production, same.stack]) new LocalBackend(stack, { path: "/states/blog" });
+    new S3Backend(local.production, { bucket: "states", key: "production", region: "eu-west-1" });
+
+    expect(same.synth).toThrow(/a state of its own/);
+    expect(local.synth).toThrow(/a remote state if production has one/);
+  });
+});
+
+it("an environment with a cluster of its own keeps its names and its routes", () => {
+  process.env[NAMED_VARIABLE] = '["staging"]';
+  const environment = new Environment(new TerraformStack(Testing.app(), "blog"), "Environment", {
+    names: NAMES,
+  });
+  const cluster = environment.use(hosts(environment.stack, "192.0.2.21"));
+  const props = { cluster, taskName: "web", image: "nginx:1.27", routes: [{ port: 80 }] };
+
+  expect(new MesosTask(environment.stack, "Web", props).taskName).toBe("web");
+});
+
+describe("a Compose application", () => {
+  const FILES = {
+    "compose.yaml": `
+services:
+  web:
+    build: .
+    env_file: [web.env]
+    environment: { PASSWORD: "\${PASSWORD:?}", SITE: "https://\${CDKTF_MESOS_ENVIRONMENT}.example.com" }
+    secrets: [key]
+    volumes: ["./.env:/app/.env:ro", "./settings:/settings:ro"]
+secrets:
+  key: { file: ./key.txt }
+`,
+    Dockerfile: "FROM scratch\n",
+    ".dockerignore": "*\n",
+    "settings/site.ini": "a=b",
+  };
+  const secretsOf = (name: string, ending: string): Files => ({
+    [`.env${ending}`]: `PASSWORD=password-of-${name}`,
+    [`web.env${ending}`]: `TOKEN=token-of-${name}`,
+    [`key.txt${ending}`]: `key-of-${name}`,
+    [`settings/.env${ending}`]: `NESTED=nested-of-${name}`,
+  });
+
+  function declare(name: string, files: Files, inProduction = false) {
+    const [made, folder] = [program([name]), writeProject({ ...FILES, ...files })];
+    const props = { cluster: made.cluster, applicationName: "blog", files: [folder] };
+    const scope = inProduction ? made.production : made.stack;
+    return { ...made, application: withKnownImages(() => new ComposeApplication(scope, "Blog", props)) };
+  }
+
+  function savedSecrets(folder: string): string[] {
+    const files = fs.readdirSync(join(folder, "secrets"), { recursive: true, withFileTypes: true });
+    return files
+      .flatMap((one) => (one.isFile() ? fs.readFileSync(join(one.parentPath, one.name), "utf8") : []))
+      .sort();
+  }
+
+  it.each([
+    ["production", "production", "blog-web"],
+    ["staging", "staging", "staging-blog-web"],
+    ["pr-7", "pr", "pr-7-blog-web"],
+  ])("in %s gets only its own secrets", (name, group, taskName) => {
+    const all = {
+      ...secretsOf("production", ""),
+      ...secretsOf("staging", ".staging"),
+      ...secretsOf("pr", ".pr"),
+    };
+    const reads = jest.spyOn(jest.requireActual<typeof fs>("node:fs"), "readFileSync");
+    const { application, synth, folder } = declare(name, all);
+    synth();
+    const read = reads.mock.results.flatMap(
+      ({ value }) => String(value).match(/(?<=\w-of-)(?:production|staging|pr)$/) ?? [],
+    );
+    reads.mockRestore();
+
+    expect(application.task("web").taskName).toBe(taskName);
+    expect(savedSecrets(folder)).toEqual([
+      `https://${name}.example.com`,
+      ...["key", "password", "token"].map((one) => `${one}-of-${group}`),
+    ]);
+    expect(new Set(read)).toEqual(new Set([group]));
+  });
+
+  it("needs none of production's files, and does not fall back on them", () => {
+    expect(declare("staging", secretsOf("staging", ".staging")).application.applicationName).toBe(
+      "staging-blog",
+    );
+    expect(() => declare("staging", secretsOf("production", ""))).toThrow(/no file ".*\/\.env\.staging"/);
+  });
+
+  it("is refused in production's stack, where it would read production's secrets", () => {
+    expect(() => declare("staging", {}, true)).toThrow(/would read production's secrets/);
+  });
+});
+
+describe("an image from a folder", () => {
+  const tagOf = (name: string, files: Files) =>
+    program([name])
+      .task({ image: TaskImage.fromFolder(writeProject({ Dockerfile: "FROM scratch\n", ...files })) })
+      ._image.slice(-16);
+
+  it("has the same version in all environments, whichever of their files a computer has", () => {
+    expect(tagOf("staging", { ".env.staging": "A=1" })).toBe(tagOf("production", { ".env.pr": "A=2" }));
+  });
+
+  it("does not take production's .env into another environment", () => {
+    expect(() => tagOf("staging", { ".env": "A=1" })).toThrow(/must not have production's/);
+  });
+});
