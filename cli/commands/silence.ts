@@ -9,6 +9,8 @@ import { fullName } from "../../client/cluster/service-names";
 import { CLUSTER_HELP } from "../command-line/help";
 import { parser } from "../command-line/parsers";
 import { readDuration } from "../../client/terminal/past-time";
+import { isInScope } from "../../client/cluster/environment-scope";
+import { PRODUCTION } from "../../lib/contracts/environment-format";
 import { print } from "../../client/terminal/print";
 import { userName } from "../../client/terminal/user-name";
 
@@ -27,6 +29,11 @@ export const command: Command = new Command("silence")
     const deployed = await cluster();
     const ask = alertmanagerOf(deployed);
     const what = await subjectOf(deployed, typed);
+    const { chosen = PRODUCTION } = deployed.scope ?? {};
+    if (chosen !== PRODUCTION && !isInScope(deployed, what))
+      throw new Error(
+        `${chosen} shares production's monitoring, so name one of its own services, jobs or volumes`,
+      );
     if (!options.end) print(silence(ask, { what, seconds: options.for, by: userName() }));
     else
       print(endSilences(ask, what) === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`);

@@ -278,7 +278,10 @@ export const STAGES: readonly Stage[] = [
     name: "everyday",
     tier: "clusters",
     proves: "the everyday commands work on real programs, in a project that has installed the package",
-    steps: [clusters("everyday", 1, drillsIn("everyday"))],
+    steps: [
+      clusters("everyday", 1, drillsIn("everyday")),
+      clusters("environments", 1, ["environments/*.cluster.ts"]),
+    ],
   },
   {
     name: "servers",

@@ -89,22 +89,23 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
-  const hasData = services.some(
-    (one) => one.imageVolumes || one.mounts.some(({ kind }) => kind === ComposeMount.VOLUME),
-  );
   return {
     applicationName,
     folder,
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],
-    keepsData: hasData || membersOf(find(read?.tree, "volumes")).size > 0,
+    keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
     envFile: environment?.ownFile(".env") ?? ".env",
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+function hasData({ imageVolumes, mounts }: PlannedService): boolean {
+  return Boolean(imageVolumes) || mounts.some(({ kind }) => kind === ComposeMount.VOLUME);
 }
 
 function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApplicationProps): void {

@@ -40,6 +40,26 @@ describe("install-launcher on a new master", () => {
     ]);
   });
 
+  it("lets an environment on a shared cluster replace only the launcher of another such guest", async () => {
+    const master = new Master();
+    const install = async (stack: string) => {
+      master.files.put(`${UPLOAD}/launcher.js`, `of ${stack}`);
+      master.files.put(`${UPLOAD}/etc/owner`, `--owner=1/${stack} nightly\n`);
+      // It may stay from an earlier upload.
+      if (stack !== "blog") master.files.put(`${UPLOAD}/etc/guest`, `--owner=1/${stack}\n`);
+      await master.installLauncher();
+      return master.files.read(`${ROOT}/launcher.js`);
+    };
+
+    const installed = [];
+    for (const stack of ["staging", "pr-1", "blog", "pr-2"]) installed.push(await install(stack));
+
+    expect(installed).toEqual(["of staging", "of pr-1", "of blog", "of blog"]);
+    expect(master.calls.at(-1)).toBe(
+      `${ROOT}/bin/amend-services ${UPLOAD}/etc/amendments --owner=1/pr-2 nightly`,
+    );
+  });
+
   it("names its folder, also for clients of older formats", async () => {
     const master = new Master();
     await master.installLauncher();

@@ -16,7 +16,7 @@ beforeEach(() => {
   computer.write(".cdktf-mesos/known_hosts.d/10.0.0.4", `${ALL_KEYS_AT}10.0.0.4\n`);
   computer.command(
     "ssh",
-    `${BEGINS}\n${servesApi(`known-images*) echo '["cdktf-mesos.local/known:1"]' ;;`)}`,
+    `${BEGINS}\n${servesApi(`known-images*) echo '["cdktf-mesos.local/known:0"]' ;;`)}`,
   );
 });
 afterEach(() => computer.remove());
@@ -87,7 +87,7 @@ it("a build that fails is tried once, and keeps all services of the deploy", asy
 
 it.each([
   ["a destroy", "destroy", "web:1"],
-  ["an image that a master knows", "apply", "known:1"],
+  ["an image that a master knows", "apply", "known:0"],
 ])("nothing is built for %s", async (_, verb, image) => {
   computer.command("buildah", "exit 1");
 

@@ -3,6 +3,7 @@ import { Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { AMENDMENTS_FILE } from "../../../contracts/amendment-format";
 import { scriptDirectory } from "../../../machine/script-directory";
+import { guestOn } from "../../../private/environments";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { withMetadata } from "../../../private/with-metadata";
@@ -74,7 +75,11 @@ export class LauncherFiles {
     const jobs = Lazy.stringValue({ produce: () => ["", ...launcher.teardown.jobs].join(" ") });
     return [
       uploadDirectory(folder, upload, {
-        after: [`mkdir -p -m 700 ${upload}/etc`, `echo ${owner}${jobs} >${upload}/etc/owner`],
+        after: [
+          `mkdir -p -m 700 ${upload}/etc`,
+          `echo ${owner}${jobs} >${upload}/etc/owner`,
+          ...(guestOn(launcher.node.scope as Construct) ? [`echo ${owner} >${upload}/etc/guest`] : []),
+        ],
       }),
       { type: "file", content: terraformLiteral(props.masterUrl), destination: `${upload}/etc/master` },
       {

@@ -84,12 +84,8 @@ export class VolumeBackup extends Construct {
     if (repository !== undefined) requireOwnName(this, "repository", repository);
 
     const { cluster, folder, resource } = volume._place;
-    const named = {
-      ...shared,
-      cluster: cluster as IMesosCluster,
-      jobName: props.jobName ?? `backup-${volume.volumeName}`,
-    };
-    const own = withOwnNames(this, named);
+    const jobName = props.jobName ?? `backup-${volume.volumeName}`;
+    const own = withOwnNames(this, { ...shared, cluster: cluster as IMesosCluster, jobName });
     this.jobName = own.jobName;
     const backups = agent.allowBackups(volume);
     const job = jobSpec(this, {

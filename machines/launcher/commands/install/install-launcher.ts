@@ -41,9 +41,23 @@ export function installLauncher(all: () => Commands): Command {
   };
 }
 
+/** An environment on a shared cluster may come from an old branch, so it replaces only a launcher of another such guest. */
 async function install(context: Context, installation: Installation): Promise<void> {
-  const { upload, node } = installation;
+  const [{ files, paths }, { upload }] = [context, installation];
   requireFormat(context);
+  const owner = files.read(`${upload}/etc/owner`)?.match(/\S+/g) ?? [];
+  const isGuest = owner.length > 0 && files.read(`${upload}/etc/guest`)?.trim() === owner[0];
+  const mark = `${paths.root}/etc/of-guest`;
+  if (!isGuest || files.exists(mark) || !files.exists(`${paths.root}/launcher.js`)) {
+    files.makeFolder(`${paths.root}/etc`, 0o755);
+    if (isGuest) files.write(mark, "\n");
+    else files.remove(mark);
+    await replaceLauncher(context, installation);
+  }
+  await runInstalled(context, "amend-services", `${upload}/etc/amendments`, ...owner);
+}
+
+async function replaceLauncher(context: Context, installation: Installation): Promise<void> {
   installProgram(context, installation);
   await barOtherInstallers(context);
   const unit = filledIn(context, installation, `lib/${LAUNCHER_UNIT}`);
@@ -52,14 +66,11 @@ async function install(context: Context, installation: Installation): Promise<vo
   await context.processes.run("sync", [`${context.paths.units}/multi-user.target.wants`]);
   if (needsReload) await systemctl(context, "daemon-reload");
   installCommands(context, installation);
-  await restart(context, node);
-  const owner = context.files.read(`${upload}/etc/owner`)?.match(/\S+/g) ?? [];
-  await runInstalled(context, "amend-services", `${upload}/etc/amendments`, ...owner);
+  await restart(context, installation.node);
 }
 
 function installProgram(host: Host, { upload, launchers }: Installation): void {
   const { files, paths } = host;
-  files.makeFolder(`${paths.root}/etc`, 0o755);
   // First, or an interrupted installation would look like one of an older format.
   files.write(`${paths.root}/${FORMAT_FILE}`, `${FORMAT}\n`, 0o644);
   for (const folder of ["bin", "lib"]) files.makeFolder(`${paths.root}/${folder}`, 0o755);
