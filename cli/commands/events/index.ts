@@ -85,8 +85,7 @@ async function events(
   const isShown = ({ time, service = "" }: ClusterEvent) =>
     time >= (since ?? 0) &&
     (names.length === 0 ? service === "" || isInScope(cluster, service) : names.includes(service));
-  // as in status, scripts get the addresses
-  const machines = process.stdout.isTTY ? namesByAddress(cluster) : undefined;
+  const machines = namesByAddress(cluster);
   const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)

@@ -6,6 +6,7 @@ import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
+import { abandonedFolders, databaseWarnings } from "./data-records";
 import type { Answers } from "./declarations";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
@@ -33,6 +34,8 @@ export interface DeployPlan
   readonly pins?: readonly Pin[];
   /** With `--from`: where the images come from, by the addresses of their resources. */
   readonly promoted?: ReadonlyMap<string, string>;
+  /** From `askKnownImages`. */
+  readonly knownImages?: readonly string[];
   /** The services to restart once it is applied. */
   readonly followers?: readonly Followers[];
 }
@@ -44,11 +47,12 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, pulls, promoted, pending, access, notes: known = [] }: DeployPlan,
+  { plan = {}, template, pulls, promoted, pending, access, notes: known = [], knownImages }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
-  const all = withoutGuards(changesOf(plan, template));
+  const whole = changesOf(plan, template);
+  const all = withoutGuards(whole);
   // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
   const changes = all.filter(({ planned }) => planned.deposed === undefined);
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
@@ -63,12 +67,9 @@ export function summarize(
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
     access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
-    images: imageItems(changes).map((item) => {
-      const detail = promoted?.get(item.addresses[0] ?? "");
-      return detail === undefined ? item : { ...item, action: "promote" as const, detail };
-    }),
+    images: imageItems(changes, knownImages, promoted),
     uploads,
-    data: [...storedData(changes, volumes), ...containerData(services, machines)],
+    data: [...storedData(changes, volumes), ...abandonedFolders(whole), ...containerData(services, machines)],
   };
   const openings = openingLines(changes, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
@@ -78,13 +79,17 @@ export function summarize(
     ...items,
     conflicts,
     cost: costOf(all, plan, template),
-    others: all.flatMap(({ address, type, name, action, planned: { deposed } }) => {
+    others: all.flatMap(({ address, type, name, action, cluster, planned: { deposed } }) => {
       if (action === undefined || (listed.has(address) && deposed === undefined)) return [];
-      return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };
+      return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action, cluster };
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
     // The files of services whose changes are pending are meant to be out of date.
-    warnings: [...majorityWarnings(machines), ...(pending?.length ? [] : warnings)],
+    warnings: [
+      ...majorityWarnings(machines),
+      ...databaseWarnings(whole),
+      ...(pending?.length ? [] : warnings),
+    ],
     notes: [...answers]
       .flatMap(([cluster, answer]) =>
         answer === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],
