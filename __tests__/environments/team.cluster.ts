@@ -106,10 +106,10 @@ describeTerraform("a team with production on one laptop, and staging and preview
       fs.copyFileSync(join(directory, "busybox.tar"), join(directory, computer, "busybox.tar"));
       write(`${computer}/index.html`, "first");
     }
-    write("laptop/.env", "DB_PASSWORD=canary-of-production");
+    write("laptop/.env", "DB_PASSWORD=canary-of-production\nNOTE=of production");
     write("laptop-vault/production", "canary-key-of-production");
     for (const name of ["staging", "pr", "edge"]) {
-      write(`runner/.env.${name}`, `DB_PASSWORD=canary-of-${name}`);
+      write(`runner/.env.${name}`, `DB_PASSWORD=canary-of-${name}\nNOTE=of \${CDKTF_MESOS_ENVIRONMENT}`);
       write(`runner-vault/${name}`, `canary-key-of-${name}\n`);
     }
     const project = join(directory, "project");

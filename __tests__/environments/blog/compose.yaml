@@ -14,7 +14,7 @@ services:
       - --host=db
       - --username=blog
       - --command=CREATE TABLE IF NOT EXISTS notes (text text PRIMARY KEY)
-      - --command=INSERT INTO notes VALUES ('of ${CDKTF_MESOS_ENVIRONMENT:-production}') ON CONFLICT DO NOTHING
+      - --command=INSERT INTO notes VALUES ('${NOTE}') ON CONFLICT DO NOTHING
     environment: { PGPASSWORD: "${DB_PASSWORD:?}" }
     depends_on: { db: { condition: service_healthy } }
 
