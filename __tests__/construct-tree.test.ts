@@ -304,6 +304,7 @@ describe("the construct tree", () => {
                   ├── DataCheck (TerraformData)
                   ├── DataMemory (TerraformData)
                   ├── DataGate (TerraformData)
+                  ├── Release (TerraformData)
                   └── Links (Resource)
               └── OtherVolumes (Construct)
                   ├── carts-db (PlacedVolume)

@@ -8,6 +8,7 @@ import { KeptProject } from "../simulation/kept-project";
 import { linkModules } from "../simulation/rehearsal/small-project";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { describeClones } from "./describe-clones";
+import { describeReleases } from "./describe-releases";
 
 const PROGRAM = `
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
@@ -57,6 +58,7 @@ describeTerraform("a project that names only a public key", () => {
     expect(await run("test ! -e .cluster-secrets", "npx cdktf-mesos status")).toMatch(/^web-1 +running/m);
   });
 
+  describeReleases(run);
   describeClones(run);
 
   it("keeps its passwords, and can change them, once that key has moved into an agent", async () => {

@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import { APPLY_HELP, applying, planCommand, STACK_HELP } from "../command-line/deploy-options";
+import { ALLOW_OLDER_VARIABLE } from "../../lib/contracts/release-format";
 import { COMMAND } from "../../client/terminal/print";
 
 const HELP = `
@@ -24,6 +25,11 @@ export const command: Command = planCommand("deploy")
   .addOption(
     new Option("--no-start", "install services and jobs, but start none").conflicts(["pull", "repair"]),
   )
+  .option(
+    "--allow-older",
+    `deploy a commit that is older than the live one; the same as ${ALLOW_OLDER_VARIABLE}=true`,
+  )
+  .on("option:allow-older", () => (process.env[ALLOW_OLDER_VARIABLE] = "true"))
   .addOption(new Option("--for-run").hideHelp())
   .addHelpText("after", HELP)
   .action(applying(() => (require("../deploy/deploy") as typeof import("../deploy/deploy")).deploy));

@@ -29,6 +29,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["kill", "cluster", "Send a signal to services"],
     ["connect", "cluster", "Forward a local port to a service"],
     ["images", "cluster", "List the versions of images"],
+    ["releases", "cluster", "List who has deployed or changed what, and when"],
     ["rollback", "cluster", "Return to an earlier version of an image"],
   ],
   Data: [

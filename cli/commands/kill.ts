@@ -18,6 +18,7 @@ import { SIGNALS } from "../../lib/contracts/signals";
 import { loginHost } from "./exec/chosen-replicas";
 import { enterTaskLine } from "./exec/enter-task";
 import { stop } from "./stop";
+import { recordChange } from "../../client/cluster/releases/record";
 
 const [KILL, LAST] = [9, 64];
 
@@ -57,7 +58,9 @@ async function kill(typed: string[], { signal = KILL, all = false }): Promise<vo
   if (number !== undefined) throw new Error(`write -s ${number.slice(1)} instead of ${number}`);
   const deployed = await cluster();
   const replicas = await askReplicas(deployed);
-  for (const service of serviceNames(typed, replicas)) {
+  const names = serviceNames(typed, replicas);
+  await recordChange(deployed, { action: "kill", names, detail: signalName(signal) });
+  for (const service of names) {
     const running = replicasAmong(replicas, service).flatMap((replica) =>
       replica.mesos
         .filter(({ state }) => /^TASK_(?:RUNNING|KILLING)$/.test(state))
@@ -87,6 +90,10 @@ async function send(
   const line = enterTaskLine(["--signal", task.framework, `${signal}`]);
   const { status, stderr } = await onHost(deployed, host, line);
   if (status !== 0) throw new Error(stderr);
+  print(`${replicaName(replica)} got ${signalName(signal)}`);
+}
+
+function signalName(signal: number): string {
   const name = SIGNALS[signal - 1];
-  print(`${replicaName(replica)} got ${name === undefined ? `signal ${signal}` : `SIG${name}`}`);
+  return name === undefined ? `signal ${signal}` : `SIG${name}`;
 }

@@ -39,5 +39,5 @@ async function psLines(typed: readonly string[], options: PsOptions): Promise<st
   if (options.services) return [...services];
   if (options.quiet) return replicas.map(replicaName);
   if (options.json || options.format === "json") return [JSON.stringify(replicas)];
-  return replicaTable(TERMINAL_WORDS, withAgentNames(deployed, replicas));
+  return replicaTable(TERMINAL_WORDS, withAgentNames(deployed, replicas), undefined, { withCommits: true });
 }

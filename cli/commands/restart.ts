@@ -15,6 +15,7 @@ import { clusterHelp } from "../command-line/help";
 import type { Declarations } from "../deploy/summary/declarations";
 import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND, print, warn } from "../../client/terminal/print";
+import { recordChange } from "../../client/cluster/releases/record";
 
 export const command: Command = new Command("restart")
   .description(
@@ -44,6 +45,7 @@ async function restart(typed: readonly string[], { deps: withFollowers }: { deps
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
   const declarations = await declarationsOn(deployed).catch(() => undefined);
   mentionFiles(declarations, order);
+  if (order.length > 0) await recordChange(deployed, { action: "restart", names: order });
   let latest: readonly ReplicaStatus[] | undefined = all;
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))

@@ -11,6 +11,8 @@ import { applicationImages, chooseImages } from "../../client/cluster/tag-versio
 import { clusterHelp } from "../command-line/help";
 import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND, print, progress, warn } from "../../client/terminal/print";
+import { newSignature } from "../../client/cluster/releases/checkout";
+import type { Signature } from "../../lib/contracts/release-format";
 
 const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version; or a master was not reached")}
 
@@ -53,18 +55,19 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
   steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
   if (steps.some(({ user }) => user.isJob))
     progress("note: a job uses this image too; if it has migrated your data, that is not undone");
+  const by = newSignature();
   for (const { user, image, tag } of steps) {
     if (tag === "unknown")
       warn(
         `the earlier digest of ${image} is not known, so ${user.name} gets the image that its agent has for that tag`,
       );
-    await setImage(deployed, user.name, image);
+    await setImage(deployed, user.name, image, by);
     if (user.isJob || (await replicasOf(deployed, user.name)).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
     } else if (await becomesHealthy(deployed, user.name)) {
       print(`${user.name} runs version ${tag}`);
     } else {
-      await setImage(deployed, user.name, user.image);
+      await setImage(deployed, user.name, user.image, newSignature());
       warn(`${user.name} did not become healthy with ${tag}, and returns to its last version`);
       return;
     }
@@ -81,12 +84,12 @@ async function deployedMembers(cluster: DeployedCluster, typed: string): Promise
   return membersOf(typed, known).map(({ service }) => service);
 }
 
-async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {
+async function setImage(cluster: DeployedCluster, name: string, image: string, by: Signature): Promise<void> {
   const masters = mastersOf(cluster);
   // This computer's clock may be wrong, so the largest generation that a master proposes counts.
   const proposed = (await masters.each("next-generation", { name })).flatMap(({ result }) => result ?? []);
   if (proposed.length === 0) throw new Error(`no master answers; see: npx ${COMMAND} status`);
-  const { missed } = await masters.all("set-image", { name, image, generation: Math.max(...proposed) });
+  const { missed } = await masters.all("set-image", { name, image, generation: Math.max(...proposed), by });
   if (missed.length === 0) return;
   warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
   process.exitCode = 1;

@@ -6,6 +6,7 @@ import { becomesHealthy, resume } from "../../client/cluster/service-control";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
 import { COMMAND, print } from "../../client/terminal/print";
+import { recordChange } from "../../client/cluster/releases/record";
 
 export const command: Command = new Command("start")
   .description("Start stopped services, and wait up to 15 minutes for each to become healthy.")
@@ -17,6 +18,7 @@ async function start(cluster: DeployedCluster, typed: readonly string[]): Promis
   const all = await declaredReplicas(cluster);
   const services = serviceNames(typed, typed.length > 0 ? all : all.filter(isStopped));
   if (services.length === 0) print("no service is stopped");
+  else await recordChange(cluster, { action: "start", names: services });
   // all at once, because one may need another to become healthy
   for (const service of services) await resume(cluster, service);
   for (const service of services) {

@@ -9,6 +9,8 @@ import { dependentsFirst, readDeclared } from "../deploy/declared-services";
 import { declarationsOn } from "../deploy/summary/masters";
 import { leftBy } from "../deploy/summary/moves";
 import { print, warn } from "../../client/terminal/print";
+import { recordChange } from "../../client/cluster/releases/record";
+import { newSignature } from "../../client/cluster/releases/checkout";
 
 export const command: Command = new Command("stop")
   .description(
@@ -27,8 +29,13 @@ export const command: Command = new Command("stop")
     if ((typed.length === 0) !== (options.all === true))
       throw new Error("name the services to stop, or use --all");
     const deployed = await cluster();
-    if (options.remove) for (const name of typed) await remove(deployed, name);
-    else for (const service of await inOrder(deployed, typed)) await stop(deployed, service);
+    if (options.remove) {
+      for (const name of typed) await remove(deployed, name);
+      return;
+    }
+    const names = await inOrder(deployed, typed);
+    await recordChange(deployed, { action: "stop", names });
+    for (const service of names) await stop(deployed, service);
   });
 
 /** As under Docker Compose, a service can still use its database while it shuts down. */
@@ -62,6 +69,7 @@ async function remove(cluster: DeployedCluster, name: string): Promise<void> {
   const { missed } = await mastersOf(cluster).all("release-service", {
     name,
     owner: { id: "nobody", stack: "nobody" },
+    by: newSignature(),
   });
   print(`${name} is removed`);
   warnOfMissed(missed, name);

@@ -10,6 +10,8 @@ import { declaredUploads, UploadSession } from "../../client/cluster/volumes/upl
 import { CLUSTER_HELP } from "../command-line/help";
 import { stackFolder } from "../../client/stacks/stack-files";
 import { COMMAND, print } from "../../client/terminal/print";
+import { recordChange } from "../../client/cluster/releases/record";
+import { newSignature, readCheckout, withCommits } from "../../client/cluster/releases/checkout";
 
 const HELP = `
 A deploy uploads by itself, so you need this command mainly to settle conflicts.
@@ -48,6 +50,11 @@ async function upload(project: DeployedProject, overwrite: readonly string[]): P
     if (own.length > 0 || places.length === 0)
       await new UploadSession(cluster, host, directory, own).upload();
   }
+  const folders = Object.fromEntries(manifests.map(({ name, source }) => [name, source]));
+  const by = withCommits(newSignature(), readCheckout(project.folder, { project: ".", folders }));
+  const detail =
+    overwrite.length > 0 ? `--overwrite ${overwrite.join(" ")}` : manifests.map(({ name }) => name).join(" ");
+  await recordChange(cluster, { action: "upload", detail, by });
   print(`the upload is done; to have a service use changed files, run: npx ${COMMAND} restart SERVICE`);
 }
 

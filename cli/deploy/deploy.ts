@@ -100,6 +100,7 @@ export async function deployStacks(
       approve: async (part) => {
         await showPlan(part, options, moves.askOnce);
         await early.drop();
+        if (part.origin?.refusal !== undefined) throw new Error(part.origin.refusal);
         if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
         if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
       },

@@ -69,6 +69,8 @@ async function diffStacks(session: Session, choice: Choice, options: DiffOptions
     else if (planned === undefined) print(`${stack.name}: can be planned once ${others} is deployed`);
     else {
       await showPlan(planned, options);
+      if (planned.origin?.refusal !== undefined)
+        print(`${stack.name}: deploy would refuse this older commit, unless you add --allow-older`);
       if (after.length > 0) print(`${stack.name}: a deploy of ${others} may change this plan`);
     }
   }

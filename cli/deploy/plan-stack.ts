@@ -7,6 +7,7 @@ import { refuseLostData } from "./kept-data";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
+import { plannedCommits } from "./planned-commits";
 import { findPulls } from "./pull";
 import type { Session } from "./session";
 import { askMasters, type DeployPlan } from "./summary";
@@ -69,8 +70,10 @@ export class StackPlanner {
     const names = this.choice.services.get(runner.name);
     const named = tasks.all.filter(({ name }) => names?.includes(name) ?? true);
     let included = withAwaited(tasks, named);
-    if (this.options.start === false)
-      return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+    if (this.options.start === false) {
+      const part = await planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+      return { ...part, origin: await plannedCommits(part) };
+    }
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
     included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
@@ -89,6 +92,7 @@ export class StackPlanner {
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
       ...last,
+      origin: await plannedCommits(last),
       pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
       followers: pulled.map((one) => one.followers),
       pins: pulled.flatMap((one) => one.pins),

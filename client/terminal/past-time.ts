@@ -1,6 +1,7 @@
 const SECONDS = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
 const AGO = /^(?:\d{1,6}[smhd]){1,4}$/;
+const CLOCK = /^\d\d?:\d\d(:\d\d)?$/;
 const DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)?$/;
 
@@ -15,13 +16,14 @@ export function readDuration(text: string): number | undefined {
 
 /**
  * Reads a time: how long ago it was, such as `90m`, or a date with or without a time of day, such as `2026-12-21T10:00`. Without a
- * zone, that is local time.
+ * zone, that is local time. A time of day alone, such as `14:05`, is the last such moment.
  *
  * @returns seconds since 1970; undefined if the text is no time
  */
 export function readPastTime(text: string, now = Date.now()): number | undefined {
   const ago = readDuration(text);
   if (ago !== undefined) return Math.max(0, Math.floor(now / 1000) - ago);
+  if (CLOCK.test(text)) return lastTimeOfDay(text, now);
   if (!DATE.test(text) && !TIME.test(text)) return undefined;
   const day = text.slice(0, 10);
   // JavaScript would take February 31 for a day in March
@@ -29,6 +31,17 @@ export function readPastTime(text: string, now = Date.now()): number | undefined
   // JavaScript takes a date alone as that of UTC
   const ms = Date.parse(DATE.test(text) ? `${text}T00:00` : text);
   return ms >= 0 ? Math.floor(ms / 1000) : undefined;
+}
+
+function lastTimeOfDay(text: string, now: number): number | undefined {
+  const [hours = 0, minutes = 0, seconds = 0] = text.split(":").map(Number);
+  if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
+  const on = (daysAgo: number): number => {
+    const date = new Date(now);
+    date.setDate(date.getDate() - daysAgo);
+    return date.setHours(hours, minutes, seconds, 0);
+  };
+  return (on(0) <= now ? on(0) : on(1)) / 1000;
 }
 
 /** Formats seconds since 1970 as local time, as `readPastTime` reads it. */

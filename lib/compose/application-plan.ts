@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { Construct } from "constructs";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
@@ -27,12 +27,15 @@ import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf, type Path } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
 import { type OutlinedService, outlineOf } from "./service-outline";
+import { statsOf } from "../private/file-kind";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
   readonly applicationName: string;
   /** Folder from which messages name files. */
   readonly folder: string;
+  /** Folder of its first file, whose commit a deploy records. */
+  readonly composeFolder: string;
   readonly services: readonly ServiceWithPorts[];
   /** These and the services of other profiles, for the command `run`. */
   readonly outline: readonly OutlinedService[];
@@ -86,9 +89,11 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const hasData = services.some(
     (one) => one.imageVolumes || one.mounts.some(({ kind }) => kind === ComposeMount.VOLUME),
   );
+  const first = absolute(files[0] ?? ".");
   return {
     applicationName,
     folder,
+    composeFolder: statsOf(first)?.isDirectory() ? first : dirname(first),
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],

@@ -116,7 +116,14 @@ function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPl
   );
   const all = plan.services.map(({ service }) => service);
   const afterStart = new Map(all.map((one) => [one.taskName, startedBefore(one, all)]));
-  new ApplicationUpdate(scope, launcher, plan.applicationName, new Set(patient), afterStart);
+  new ApplicationUpdate(
+    scope,
+    launcher,
+    plan.applicationName,
+    plan.composeFolder,
+    new Set(patient),
+    afterStart,
+  );
 }
 
 function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: ApplicationPlan): void {

@@ -1,10 +1,15 @@
 /** The inputs of the steps that talk to launchers. */
 import type { ApplicationDeploy, Owner, ServiceOptions } from "./requests/deploys";
+import type { Sources } from "./release-format";
 import type { TaskElsewhere } from "./resource-metadata";
 import type { DeclaredAccess, StepAccess } from "./step-access";
 
 /** By the names of the steps. */
 export interface DeployStepInputs {
+  /** The first step of a plain apply. It fails if a commit is older than the live one. */
+  "check-release": OnMasters & OfRelease;
+  /** Records a complete deploy. It never fails. */
+  "record-release": OnMasters & OfRelease;
   /** Fails if no agent has the present format. */
   "check-agents": OnMasters;
   "declare-aliases": OnMasters & { readonly aliases: Readonly<Record<string, string[]>> };
@@ -18,20 +23,22 @@ export interface DeployStepInputs {
     Update & { readonly limitSec: number };
   "install-job": JobInstallation;
   /** Runs a job to its end. */
-  "run-job": OnMasters & Update & { readonly name: string };
+  "run-job": OnMasters & OfRelease & Update & { readonly name: string };
   /** Installs the job of a `VolumeBackup` again, as a secret may have been corrected, and fails if it cannot work on its agent. */
   "check-backup": JobInstallation & { readonly agent: StepAccess };
   /** Completes the update of an application. With `only`, it waits for those services, because the changes of others stay pending. */
-  "end-update": OnMasters & { readonly application: ApplicationDeploy; readonly only?: readonly string[] };
+  "end-update": OnMasters &
+    OfRelease & { readonly application: ApplicationDeploy; readonly only?: readonly string[] };
 
   /** Stops a service or a job, unless another stack has it, or is among those that declare it now. */
-  "remove-task": OnMasters & {
-    readonly name: string;
-    readonly owner: Owner;
-    readonly elsewhere: readonly TaskElsewhere[];
-    /** The services of the stack, if its deploy ends with `drop-former-links`. A renamed one serves until then. */
-    readonly declared?: readonly string[];
-  };
+  "remove-task": OnMasters &
+    OfRelease & {
+      readonly name: string;
+      readonly owner: Owner;
+      readonly elsewhere: readonly TaskElsewhere[];
+      /** The services of the stack, if its deploy ends with `drop-former-links`. A renamed one serves until then. */
+      readonly declared?: readonly string[];
+    };
   "remove-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
   /** Moves the tasks of an agent that is about to be removed. It never fails. */
   "drain-agent": OnMasters & { readonly address: string };
@@ -46,8 +53,14 @@ export interface OnMasters {
   readonly root: string;
 }
 
+/** The inputs by which a step signs its changes. */
+export interface OfRelease {
+  readonly stack: string;
+  readonly sources: Sources;
+}
+
 /** The inputs that services and jobs share. */
-export interface TaskInstallation extends OnMasters {
+export interface TaskInstallation extends OnMasters, OfRelease {
   readonly name: string;
   readonly owner: Owner;
   /** Its `TaskSpec`, as JSON in parts, so that each value of Terraform gets a variable of its own. */

@@ -1,4 +1,5 @@
 /** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets in clear text. */
+import type { History } from "./release-format";
 import type { Owner } from "./requests/deploys";
 import type { Scale } from "./scale-format";
 
@@ -26,6 +27,8 @@ export interface HandOver {
   readonly outgoingFrom?: Owner;
   /** The routes of such a service, which no deploy sends again. They are encrypted with the router's secret, in base64. */
   readonly routes?: string;
+  /** Only in a record whose name begins with `HISTORY_PREFIX`. That has nothing else. */
+  readonly history?: History;
   readonly service?: {
     /** By the names of their replicas. */
     readonly completions: Readonly<Record<string, Completion | undefined>>;

@@ -13,6 +13,9 @@ export const VALUE_PREFIX = "spec.";
 /** The trigger with a keyed hash of each hidden text, for people who read a plan. */
 export const FINGERPRINTS_TRIGGER = "fingerprints";
 
+/** This entry of that trigger changes if another key has made the last deploy. All others then change too. */
+export const FINGERPRINTS_KEY = "(SSH key)";
+
 /** The triggers that replace no resource, and get a new value only when another one does. */
 export const PASSIVE_TRIGGERS = ["generation", FINGERPRINTS_TRIGGER];
 

@@ -71,6 +71,16 @@ export function elementsByAddress(stack: TerraformStack): Map<string, TerraformE
   return byAddress;
 }
 
+/** The modules and resources of the synthesized stack, sorted by address. cdktf leaves out a resource after `moveTo` or `moveToId`. */
+export function managedElements(stack: TerraformStack): [address: string, element: TerraformElement][] {
+  const isManaged = (one: TerraformElement): boolean =>
+    one instanceof TerraformModule ||
+    (one instanceof TerraformResource && !(one as unknown as { _hasMoved: boolean })._hasMoved);
+  return [...elementsByAddress(stack)]
+    .filter(([, one]) => isManaged(one))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
 function addressOf(one: TerraformElement): string | undefined {
   if (one instanceof TerraformResource) return `${one.terraformResourceType}.${one.friendlyUniqueId}`;
   if (one instanceof TerraformDataSource) return `data.${one.terraformResourceType}.${one.friendlyUniqueId}`;

@@ -2,6 +2,7 @@ import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { BlankMaster, NotDeployed } from "../../../client/cluster/not-deployed";
 import * as machineStack from "../../../cli/deploy/machines/machine-stack";
 import { restore } from "../../../cli/commands/restore";
+import { recordChange } from "../../../client/cluster/releases/record";
 import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
 import { progress } from "../../../client/terminal/print";
 import { usersOf, withLateStop } from "../../../client/cluster/volumes/volume-users";
@@ -14,6 +15,7 @@ jest.mock("../../../client/cluster/volumes/volume-lock", () =>
 );
 jest.mock("../../../client/cluster/volumes/volume-users");
 jest.mock("../../../client/cluster/service-control");
+jest.mock("../../../client/cluster/releases/record");
 jest.mock("../../../client/terminal/print");
 jest.mock("../../../client/terraform/stack-runner", () => ({
   StackRunner: { open: () => ({ withEnvironment: () => ({}) }) },
@@ -51,6 +53,11 @@ describe("a restore from a snapshot", () => {
 
   it("saves the old disk before it stops the service, and the restored one last", async () => {
     expect(await stepsOfRestore(() => Promise.resolve("snap-2"))).toEqual(STEPS);
+    expect(recordChange).toHaveBeenCalledWith(expect.anything(), {
+      action: "restore",
+      names: ["postgres"],
+      detail: "db snap-1",
+    });
   });
 
   it("goes on if these snapshots fail, and asks for a backup", async () => {

@@ -114,6 +114,7 @@ test("a plan lists no destroyed resource of tasks that move away", () => {
     "DataGate",
     "DataMemory",
     "Links",
+    "Release",
   ]);
 });
 

@@ -19,12 +19,30 @@ describe("a time in the past", () => {
     expect(readPastTime(text, NOW)).toBe(seconds);
   });
 
-  it.each(["", "1", "1w", "-1h", "yesterday", "10:00", "2026-13-01", "2026-12-21T25:00", "1h; reboot"])(
-    "%j is rejected",
-    (text) => {
-      expect(readPastTime(text, NOW)).toBeUndefined();
-    },
-  );
+  it.each([
+    "",
+    "1",
+    "1w",
+    "-1h",
+    "yesterday",
+    "24:00",
+    "10:60",
+    "2026-13-01",
+    "2026-12-21T25:00",
+    "1h; reboot",
+  ])("%j is rejected", (text) => {
+    expect(readPastTime(text, NOW)).toBeUndefined();
+  });
+
+  it("is the last such moment if it has no date", () => {
+    const noon = new Date(2026, 11, 21, 12).getTime();
+
+    expect(["9:05", "12:00", "14:05:30"].map((text) => localTime(readPastTime(text, noon) ?? 0))).toEqual([
+      "2026-12-21T09:05:00",
+      "2026-12-21T12:00:00",
+      "2026-12-20T14:05:30",
+    ]);
+  });
 
   it("is written as it is read", () => {
     expect(readPastTime(localTime(SEC), NOW)).toBe(SEC);

@@ -4,6 +4,8 @@ import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definitio
 import { viewOf } from "../../../machines/runtime/model/view";
 import { pinsPart } from "../../../machines/launcher/pins/pinner";
 import { pinned, readPin, writePin } from "../../../machines/launcher/pins/pins";
+import { readHistory } from "../../../machines/launcher/releases/history-file";
+import { recordInstallation } from "../../../machines/launcher/releases/record";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { ScriptedLauncher, WITH_VOLUME } from "../support/scripted-launcher";
@@ -55,6 +57,17 @@ describe("a service with the tag latest", () => {
 
     expect(images()).toEqual([NEWEST, cached(`web:latest@${OLD}`)]);
     expect(asked).toHaveLength(1);
+  });
+
+  it("gets its digest into the release that has installed it", async () => {
+    sandboxHas(host, "M-0", FIRST, OLD);
+    await host.clock.until(recordInstallation(host, "web", { id: "1" }));
+    const digests = () =>
+      readHistory(host).releases.flatMap(({ tasks }) => tasks.map(({ digest }) => digest));
+    expect(digests()).toEqual([undefined]);
+
+    await host.start(10);
+    expect(digests()).toEqual([OLD]);
   });
 
   it("gets the newest image again as long as it has never been healthy", async () => {

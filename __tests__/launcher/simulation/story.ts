@@ -72,7 +72,8 @@ export class Story {
   /** Puts a machine without services and jobs in the place of a master. */
   public replace(master: LauncherMachine): Promise<void> {
     const { disk } = master;
-    for (const folder of [PATHS.tasks, PATHS.jobs]) {
+    for (const folder of [PATHS.tasks, PATHS.jobs, `${PATHS.root}/releases`]) {
+      if (!disk.exists(folder)) continue;
       for (const file of disk.list(folder)) disk.remove(`${folder}/${file}`);
       disk.sync(folder);
     }

@@ -15,6 +15,7 @@ import { findOrigin } from "../../new-project/packages";
 import { Meter } from "./meter";
 import { endsOf } from "./places";
 import { type Choice, remotesOf } from "./remotes";
+import { recordChange } from "../../../client/cluster/releases/record";
 
 const HELP = `
 A copy into an existing folder keeps the source's name; end the source with /.
@@ -101,6 +102,7 @@ async function copy(
     if (isTar && isUpload) process.stdin.destroy();
   }
   const names = [...new Set(remotes.map(({ name }) => name))].join(", ");
+  if (isUpload) await recordChange(deployed, { action: "cp", detail: `to ${target}` });
   if (!options.quiet) progress(`copied ${meter.amount} ${isUpload ? "to" : "from"} ${names}`);
 }
 

@@ -33,9 +33,25 @@ export function eventLine(event: ClusterEvent, names?: ReadonlyMap<string, strin
   const machine = names?.get(event.machine ?? "") ?? event.machine;
   // Its reason is a whole sentence.
   if (kind === "refused") return `${localTime(time)} ${reason}`;
+  if (event.release !== undefined) return releaseLine(event);
   if (kind === "scaled") return `${localTime(time)} ${task} was scaled ${reason}`;
   const subject = task?.replace(/-\d{14}$/, "") ?? machine;
   const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
   const why = reason ?? (kind === "failed" ? state : undefined);
   return `${localTime(time)} ${subject} ${WORDS[kind] ?? kind}${place}${why === undefined ? "" : `: ${why}`}`;
+}
+
+function releaseLine({
+  time,
+  kind,
+  task = "the cluster",
+  person = "the masters",
+  commit,
+  reason,
+}: ClusterEvent): string {
+  const version =
+    commit === undefined || kind === "changed"
+      ? ""
+      : ` ${kind === "rolled-back" ? "to" : "from"} commit ${commit}`;
+  return `${localTime(time)} ${task} was ${kind.replace("-", " ")}${version} by ${person}${reason === undefined ? "" : `: ${reason}`}`;
 }

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { deployedNames } from "../../../client/cluster/deployed-names";
@@ -19,6 +19,7 @@ interface EventsOptions {
   readonly follow?: boolean;
   /** In seconds since 1970. */
   readonly since?: number;
+  readonly until?: number;
   readonly json?: boolean;
 }
 
@@ -37,10 +38,13 @@ asked. With a service or job, events of masters and agents are left out.
   kind             started, healthy, unhealthy, moving, ended, failed, waiting,
                    scaled, unmeasured (the load of a service that scales by it),
                    refused (a connection), damaged (a file of a master), leader,
-                   agent-lost, agent-back or agent-behind
+                   agent-lost, agent-back, agent-behind, deployed, rolled-back,
+                   removed or changed (by a command, which reason names)
   service, task    the name of the service or job, and the id of the task
   framework        differs for each start of a task
   machine          address of the agent, or of the leading master
+  release          of those last four kinds: its id, as in releases --json
+  person, commit   who has done it, and the commit of the version
   state, reason    how a task ended, and why it ended or waits; for refused, the
                    connection that the service has tried, and the fix
 ${WHERE_TO_RUN}
@@ -50,10 +54,11 @@ Exit codes:
   2  the command failed: no cluster found, no answer, or a wrong argument`;
 
 export const command: Command = new Command("events")
-  .description("Print what has started, ended, moved or failed, when and why.")
+  .description("Print what was deployed, and what has started, ended, moved or failed, when and why.")
   .argument("[service...]", "or jobs, or applications (default: all)")
   .option("-f, --follow", "keep printing new events until Ctrl-C")
-  .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
+  .option("--since <time>", "start, like 90m, 2h, 1d, 14:05 or 2026-12-21T10:00 in local time", pastTime)
+  .addOption(new Option("--until <time>", "end, in the same form").argParser(pastTime).conflicts("follow"))
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
   .action(async (typed: string[], options: EventsOptions) => events(await cluster(), typed, options));
@@ -68,7 +73,7 @@ async function events(
   typed: readonly string[],
   options: EventsOptions,
 ): Promise<void> {
-  const { follow, since, json } = options;
+  const { follow, since, until, json } = options;
   // The launcher filters by one full name.
   if (typed.some((name) => !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(name)))
     return events(cluster, await deployedNames(cluster, typed), options);
@@ -82,7 +87,9 @@ async function events(
   if (typed.length === 1 && names[0] !== typed[0]) return events(cluster, names, options);
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time, service = "" }: ClusterEvent) =>
-    time >= (since ?? 0) && (names.length === 0 || names.includes(service));
+    time >= (since ?? 0) &&
+    Math.floor(time) <= (until ?? Infinity) &&
+    (names.length === 0 || names.includes(service));
   // as in status, scripts get the addresses
   const machines = process.stdout.isTTY ? namesByAddress(cluster) : undefined;
   const show = (some: readonly ClusterEvent[]) => {
@@ -93,7 +100,10 @@ async function events(
   };
   show(past);
   if (follow === true) return followMasters(cluster, service, merged, show);
-  if (!past.some(isShown)) warn(`no events${since === undefined ? "" : ` since ${localTime(since)}`}`);
+  const limits = Object.entries({ since, until }).map(([word, time]) =>
+    time === undefined ? "" : ` ${word} ${localTime(time)}`,
+  );
+  if (!past.some(isShown)) warn(`no events${limits.join("")}`);
 }
 
 async function askMasters(cluster: DeployedCluster, service?: string): Promise<MergedEvents> {

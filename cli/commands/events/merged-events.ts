@@ -3,8 +3,17 @@ import type { ClusterEvent } from "./cluster-event";
 /** How far apart two masters may notice a change that can happen again, in seconds. */
 const APART_SEC = 60;
 
-/** These happen once to a framework, however late a master notices them. */
-const ONCE = new Set(["started", "moving", "ended", "failed"]);
+/** These happen once to a framework or in a release, however late a master notices them. */
+const ONCE = new Set([
+  "started",
+  "moving",
+  "ended",
+  "failed",
+  "deployed",
+  "rolled-back",
+  "removed",
+  "changed",
+]);
 
 interface Merged {
   event: ClusterEvent;
@@ -43,7 +52,8 @@ export class MergedEvents {
 }
 
 /** `failed` has the same key as `ended`, because a master may not know how a task ended. */
-function keyOf({ kind, framework, task, machine, reason, time }: ClusterEvent): string {
+function keyOf({ kind, framework, task, machine, reason, time, release }: ClusterEvent): string {
+  if (release !== undefined) return `${release} ${task}`;
   if (framework !== undefined) return `${kind === "failed" ? "ended" : kind} ${framework}`;
   return [kind, task, machine, reason, kind === "leader" ? time : ""].join(" ");
 }

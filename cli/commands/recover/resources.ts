@@ -133,7 +133,7 @@ export function isDisposable(stacks: readonly Stack[], volume: DeployedVolume): 
 /** Whether a plan removes a service, a volume or a living host, or changes a resource outside of the hosts. */
 export function exceedsRecovery({ plan = {}, template }: Pick<PlannedStack, "plan" | "template">): boolean {
   return changesOf(plan, template).some((one) => {
-    if (one.action === undefined || one.type === "null_resource") return false;
+    if (one.action === undefined || one.type === "null_resource" || one.metadata.isGuard) return false;
     return one.type !== "terraform_data" || (isDeleted(one) && inputOf(one.before).root !== undefined);
   });
 }

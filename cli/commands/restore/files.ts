@@ -33,6 +33,7 @@ import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";
+import { recordChange } from "../../../client/cluster/releases/record";
 
 /** A volume to restore, and the services that use it. */
 export interface Target {
@@ -142,6 +143,11 @@ async function putInPlace(
       if (await switchData(cluster, volume, { kind: "restore" }))
         print(`to return to the data from before this restore, run:\n  ${undo}`);
       outcome = `${volume.name} has the data of the backup`;
+      await recordChange(cluster, {
+        action: "restore",
+        names: services,
+        detail: `${volume.name} ${backup.short_id}`,
+      });
     });
   } catch (error) {
     progress(outcome);
@@ -204,6 +210,7 @@ export async function undoRestore(
       [held],
       async () => old && switchData(cluster, held, { to: old.name, kind: "undo" }),
     );
+    await recordChange(cluster, { action: "restore", names: services, detail: `${volume.name} --undo` });
     await reportWhenHealthy(target, `the restore of ${volume.name} is undone`);
     await finishOperation(cluster, held);
   });

@@ -15,6 +15,7 @@ import { COMMAND, progress } from "../../../client/terminal/print";
 import { BlankMaster, NotDeployed } from "../../../client/cluster/not-deployed";
 import { restoreDisk } from "./disk";
 import { printBackups, reportWhenHealthy, restoreFiles, type RestoreOptions, undoRestore } from "./files";
+import { recordChange } from "../../../client/cluster/releases/record";
 
 const HELP = `
 If you name no repository, it uses that of the volume's VolumeBackup, and asks
@@ -91,6 +92,7 @@ export async function restore(
   if (options.undo) return undoRestore(target, backup, options);
   if (!backup?.startsWith("snap-")) return restoreFiles(target, backup, options);
   await restoreDisk(project, target, backup, options);
+  await recordChange(cluster, { action: "restore", names: services, detail: `${name} ${backup}` });
   await reportWhenHealthy(target, `${name} is restored`);
 }
 

@@ -15,6 +15,7 @@ import { runImage } from "./run-image";
 import { runJob } from "./run-job";
 import { runService } from "./run-service";
 import { findTarget, type Target } from "./target";
+import { recordChange } from "../../../client/cluster/releases/record";
 
 const HELP = `
 Put the options before the command.
@@ -116,6 +117,8 @@ async function run(name: string, words: string[], options: RunOptions): Promise<
   const steps = dependencySteps(service, target.declared);
   if (options.deps !== false) mentionAbsent(steps, replicas, options.deps);
   if (options.deps) await startDependencies(deployed, steps);
+  // The command may have a password, so it stays out.
+  await recordChange(deployed, { action: "run", names: [service] });
   if (isJob) return runJob(deployed, service);
   const settings = { entrypoint, user, workdir, cpus, memory, timeLimit, writeVolumes };
   const request = { ...settings, service, command: words };

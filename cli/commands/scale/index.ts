@@ -10,6 +10,7 @@ import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { plural } from "../../../lib/contracts/plural";
 import { type Named, serviceName } from "../../../client/cluster/service-names";
 import { checkScale } from "./check";
+import { recordChange } from "../../../client/cluster/releases/record";
 
 const EXAMPLES = `
 Examples:
@@ -54,6 +55,8 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
   }
   if (dryRun) return;
   const { missed } = await mastersOf(deployed).all("scale", { numbers, time });
+  const detail = changes.map(({ name, next }) => `${name}=${next}`).join(" ");
+  await recordChange(deployed, { action: "scale", names: Object.keys(numbers), detail });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;

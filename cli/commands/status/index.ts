@@ -56,6 +56,8 @@ and it shows agents by their addresses instead of their names.
 
 --json prints an array with these fields for each replica:
   task, service, application, image, restarts
+  release          what has brought its version: time, action, person, commit
+                   and project, as in releases --json
   unit             active, inactive (stopped) or failed (Mesos refuses it)
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers

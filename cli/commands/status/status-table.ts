@@ -9,6 +9,8 @@ import {
 import { COMMAND } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
 import { plural } from "../../../lib/contracts/plural";
+import { commitWord } from "../../../lib/contracts/release-format";
+import { commitLines } from "./commits";
 
 /** The words of `status` that depend on who reads its output. */
 export interface StatusWords {
@@ -73,6 +75,7 @@ export function statusLines(
   const replicas = newestDefinitions(definitions);
   const lastLine = words.lastLine(replicas.filter(isHealthy).length, replicas.length);
   const remarks = [
+    ...commitLines(replicas),
     ...absenceLines(words, replicas),
     ...unservedLines(replicas),
     ...rollbackLines(replicas),
@@ -92,24 +95,34 @@ export function newestDefinitions(definitions: readonly ReplicaStatus[]): Replic
   return [...new Map(sorted.map((replica) => [replicaName(replica), replica])).values()];
 }
 
-/** A row for each task of these replicas, and for each replica without one. */
+/** A row for each task of these replicas, and for each replica without one. `withCommits` adds a last column, if any has a commit. */
 export function replicaTable(
   words: StatusWords,
   replicas: readonly ReplicaStatus[],
   columns: number = process.stdout.columns || Infinity,
+  { withCommits = false } = {},
 ): string[] {
   const head = [words.replica, "state", "health", "agent", "address", "restarts"];
   const rows = replicas.flatMap((replica) =>
     rowsOf(words, replica).map((cells, index) => ({
       cells,
       image: replica.mesos[index]?.image ?? replica.image,
+      commit: replica.mesos[index]?.declared === false ? undefined : replica.release?.commit,
     })),
   );
-  const others = rows.map(({ cells }) => cells);
-  const used = Math.max(...textTable(head, others).map((line) => line.length)) + "  ".length;
+  const hasCommits = withCommits && rows.some(({ commit }) => commit !== undefined);
+  const last = (cell: string): string[] => (hasCommits ? [cell] : []);
+  const commits = rows.map(({ commit }) => last(commit === undefined ? "-" : commitWord(commit)));
+  const others = rows.map(({ cells }, index) => [...cells, ...(commits[index] ?? [])]);
+  const used =
+    Math.max(...textTable([...head, ...last("commit")], others).map((line) => line.length)) + "  ".length;
   const room = Math.max(LEAST_IMAGE_WIDTH, columns - used);
-  const whole = rows.map(({ cells, image }) => [...cells, shortImage(image, room)]);
-  return textTable([...head, "image"], whole);
+  const whole = rows.map(({ cells, image }, index) => [
+    ...cells,
+    shortImage(image, room),
+    ...(commits[index] ?? []),
+  ]);
+  return textTable([...head, "image", ...last("commit")], whole);
 }
 
 /** Why replicas run nowhere: a line for each reason. */

@@ -1,4 +1,4 @@
-/** Passes the records that only masters hold to new ones: the runs of jobs, completions, stops, scales and pins. */
+/** Passes the records that only masters hold to new ones: the runs of jobs, completions, stops, scales, pins and releases. */
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -9,6 +9,7 @@ import {
   SAVED_RECORDS_MS,
   savedRecordsFile,
 } from "../../../lib/contracts/hand-over-format";
+import { HISTORY_PREFIX } from "../../../lib/contracts/release-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { onHost } from "../../../client/cluster/ssh/run";
@@ -114,7 +115,7 @@ async function sendRecords(cluster: DeployedCluster, records: readonly HandOver[
         `the master ${host} has not taken the records of the services and jobs: ${stderr}; run npx ${COMMAND} replace again`,
       );
   }
-  return [...lines.keys()];
+  return [...lines.keys()].filter((name) => !name.startsWith(HISTORY_PREFIX));
 }
 
 function idsOf({ masters, instanceIds }: DeployedCluster): string[] {

@@ -8,6 +8,7 @@ import { refuseLostBackups } from "../../../client/cluster/volumes/local-reposit
 import { copyRecords, passSavedRecords, saveRecords } from "./hand-over";
 import { ALREADY_CHECKED, applyKeepingMachines, checkPlan, type MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "../../../client/cluster/machines/outdated";
+import { recordChange } from "../../../client/cluster/releases/record";
 
 /**
  * Replaces machines with the data of their folder volumes, and gives new masters the services with their records.
@@ -45,6 +46,7 @@ export async function replaceMachines(
   const handOver = losesAllMasters ? passSavedRecords : copyRecords;
   const kept = machines.some(isMaster) ? await handOver(await project.cluster()) : [];
   await stack.deployTasks(kept);
+  await recordChange(await project.cluster(), { action: "replace", detail: names.join(" ") });
   for (const other of services) await applyKeepingMachines(other, {}, { ...ALREADY_CHECKED, kept });
 }
 

@@ -113,10 +113,14 @@ export function stackPart(
     if (leaving.some(({ teardown }) => teardown === change)) limitBuilds(block, images.filter(isUsed));
     else limitTeardown(block, change, names);
   }
-  // The gate of the data depends on the whole stack, and would bring along the variables of other applications.
-  for (const [address, block] of blocks)
-    if (metadata.get(address)?.isGuard)
-      block.depends_on &&= listOf(block.depends_on).filter((one) => blocks.has(String(one)));
+  // The gates depend on the whole stack, and would bring along the variables of other applications.
+  const kept = (addresses: unknown) => listOf(addresses).filter((one) => blocks.has(String(one)));
+  for (const [address, block] of blocks) {
+    if (!metadata.get(address)?.isGuard) continue;
+    const lifecycle = (block.lifecycle ?? {}) as Record<string, unknown>;
+    block.depends_on &&= kept(block.depends_on);
+    lifecycle.replace_triggered_by &&= kept(lifecycle.replace_triggered_by);
+  }
 
   const { needed, held } = scopeOf(template, changes, { own, others, hasPending, starts });
   const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);

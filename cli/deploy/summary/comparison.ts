@@ -9,6 +9,7 @@ import { differences, type Redaction } from "./differences";
 import { otherOwners } from "./moves";
 import { settingsOf } from "./settings";
 import type { Job, Task, Tasks } from "./tasks";
+import { withVariableNames } from "./variable-names";
 
 /** The result of a comparison. */
 export interface Comparison {
@@ -24,12 +25,17 @@ export interface Comparison {
 export function withMasters(task: Task, declaration: Declaration, tasks: Tasks): Comparison {
   const { spec, replicas } = declaration;
   const comparison = spec ? withDeclared(task, spec, declaration, tasks) : withRecorded(task, tasks);
-  return withPull(task, { ...comparison, replicas }, tasks);
+  // After a failed deploy, the fingerprints in the state are not those of the live version.
+  const named =
+    spec && !isInState(task, spec)
+      ? comparison
+      : withVariableNames(task, comparison, { hasTexts: spec !== undefined });
+  return withPull(task, { ...named, replicas }, tasks);
 }
 
 /** Compares with what the state has. That knows nothing of rollbacks. */
 export function withState(task: Task, tasks: Tasks): Comparison {
-  return withPull(task, withRecorded(task, tasks), tasks);
+  return withPull(task, withVariableNames(task, withRecorded(task, tasks)), tasks);
 }
 
 /** Adds the new digest of a task's tag, if it gets one. */

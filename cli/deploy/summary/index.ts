@@ -1,6 +1,7 @@
 import type { Pin } from "../../../client/cluster/pins";
 import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import type { PlannedCommits } from "../planned-commits";
 import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
@@ -31,6 +32,7 @@ export interface DeployPlan
   extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
+  readonly origin?: PlannedCommits;
   /** The services to restart once it is applied. */
   readonly followers?: readonly Followers[];
 }
@@ -42,7 +44,7 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, pulls, pending, access, notes: known = [] }: DeployPlan,
+  { plan = {}, template, pulls, pending, access, origin, notes: known = [] }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
@@ -79,13 +81,18 @@ export function summarize(
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
     // The files of services whose changes are pending are meant to be out of date.
-    warnings: [...majorityWarnings(machines), ...(pending?.length ? [] : warnings)],
+    warnings: [
+      ...majorityWarnings(machines),
+      ...(pending?.length ? [] : warnings),
+      ...(origin?.warnings ?? []),
+    ],
     notes: [...answers]
       .flatMap(([cluster, answer]) =>
         answer === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],
       )
       .concat(notes, known),
     ...(openings.length > 0 && { openings }),
+    ...(origin && { commits: origin.commits }),
     ...(pulls && { pulls }),
     ...(pending && { pending }),
   };

@@ -57,11 +57,11 @@ export type Settings = ReadonlyMap<string, Setting>;
 /** A property without a value is left out. */
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined, traits?: Traits];
 
-/** Stands for the values of a task's secrets, and of the variables of a Compose service. They share one hash, so a plan cannot tell which has changed. */
-const SECRET_VALUES = "the value of a variable or a secret";
+/** Stands for the values of a task's secrets, and of the variables of a Compose service. They share one hash, so only their fingerprints show which has changed. */
+export const SECRET_VALUES = "the value of a variable or a secret";
 
 /** Stands for the texts that the state hides. They share one hash too. */
-const HIDDEN_TEXTS = "a variable, a label, a command or a check";
+export const HIDDEN_TEXTS = "a variable, a label, a command or a check";
 
 const TEXT: Traits = { hashes: [HIDDEN_TEXTS] };
 const NAMED_TEXT: Traits = { ...TEXT, hasLiteralName: true };
@@ -101,9 +101,7 @@ export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): S
     ),
     ...each(secrets, (key, source) => {
       const value = Object.values(source).join(" ");
-      const isWord = key.startsWith(WORD_PREFIX);
-      const name = isWord ? `secret argument ${key.slice(WORD_PREFIX.length)}` : `secrets.${key}`;
-      return fileEntry(key, value) ?? [name, "hidden", value, SECRET];
+      return fileEntry(key, value) ?? [secretName(key), "hidden", value, SECRET];
     }),
     ...containerEntries(container),
     ...(healthCheck ? checkEntries(healthCheck) : []),
@@ -117,6 +115,12 @@ export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): S
     ["routed ports", "number", served && [served.http, published].flat().join(" ")],
     ["routed ports", "number", served?.drainSec, { part: "drainSec" }],
   ]);
+}
+
+/** The name of a secret in a plan. Some hold a file or an argument. */
+export function secretName(key: string): string {
+  if (key.startsWith(WORD_PREFIX)) return `secret argument ${key.slice(WORD_PREFIX.length)}`;
+  return fileEntry(key, "")?.[0] ?? `secrets.${key}`;
 }
 
 function each<Value>(

@@ -1,3 +1,5 @@
+import type { Commit } from "../../../lib/contracts/release-format";
+
 /** A plan in the terms of a cluster. `diff --json` prints it, so its keys and actions must stay. It has no sensitive values. */
 export interface Summary {
   readonly machines: readonly Item<MachineAction>[];
@@ -26,10 +28,20 @@ export interface Summary {
   readonly notes: readonly string[];
   /** Only if the firewall of a live cluster changes: lines that say who can connect afterwards. */
   readonly openings?: readonly string[];
+  /** Only if the plan changes something, and the project or an application is in git. */
+  readonly commits?: readonly PlannedCommit[];
   /** Only with `--pull`. */
   readonly pulls?: readonly Pull[];
   /** Only if services are named: the others, whose changes the plan leaves out, or else the number of such resources. */
   readonly pending?: readonly string[];
+}
+
+/** The commit that a deploy records for a repository. */
+export interface PlannedCommit extends Commit {
+  /** The top of its work tree. */
+  readonly folder: string;
+  /** The commits that it takes the place of, the latest first. */
+  readonly live: readonly Commit[];
 }
 
 /** A service or a job whose tag gets another digest. */

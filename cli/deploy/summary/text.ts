@@ -1,8 +1,10 @@
+import { basename } from "node:path";
+import { commitWord } from "../../../lib/contracts/release-format";
 import { COMMAND } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
 import { isStepType } from "../../../client/terraform/plan";
 import { nameList } from "./name-list";
-import type { Cost, Item, OtherResource, ResourceAction, Summary } from "./summary";
+import type { Cost, Item, OtherResource, PlannedCommit, ResourceAction, Summary } from "./summary";
 
 /** Number of lines for one action in a section. */
 const MOST_LINES = 20;
@@ -60,9 +62,18 @@ export function summaryLines(stack: string, summary: Summary): string[] {
   ];
   const all = [
     lines.length === 0 ? `${stack}: no changes` : `${stack}:`,
-    ...[...lines, ...remarks].map((line) => `  ${line}`),
+    ...[...titled("Commit", commitLines(summary.commits)), ...lines, ...remarks].map((line) => `  ${line}`),
   ];
   return all.map((line) => line.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, "?"));
+}
+
+function commitLines(commits: readonly PlannedCommit[] = []): string[] {
+  return commits.map(({ live, folder, ...commit }) => {
+    const place = commits.length > 1 ? ` in ${basename(folder)}` : "";
+    const dirt = commit.isDirty ? " with uncommitted changes or untracked files" : "";
+    const before = live.length === 0 ? "" : `; live now: ${live.map(commitWord).join(", ")}`;
+    return `${commitWord(commit)}${place} (${commit.subject})${dirt}${before}`;
+  });
 }
 
 function pendingLines(stack: string, pending: readonly string[] = []): string[] {

@@ -148,5 +148,5 @@ export function targetsBesideSubnets({ resource_changes: changes = [] }: Plan): 
   return changes
     .filter((change) => !isRemoved(change) && !["no-op", "read"].includes(change.change.actions.join()))
     .map(({ address }) => address)
-    .filter((address) => !/_KeptSubnets_|_DataGate_/.test(address));
+    .filter((address) => !/_KeptSubnets_|_DataGate_|_Launcher_Release_/.test(address));
 }

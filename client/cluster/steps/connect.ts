@@ -9,14 +9,18 @@ import { requireCurrentState } from "./mark-copy";
 /**
  * The machines of a step that is about to change them. They share their logins with the other steps of this run.
  *
- * @param options `checksHostKeys` waits for machines that boot, and records all their host keys, unless a step has just done so
+ * @param options `checksHostKeys` waits for machines that boot, and records all their host keys, unless a step has just done so.
+ * With `isPassive`, the step changes nothing that the state records
  * @throws Error with the fix, if a key cannot be used, or this apply must not change the cluster
  */
-export async function connect(access: StepAccess, { checksHostKeys = false } = {}): Promise<Machine[]> {
+export async function connect(
+  access: StepAccess,
+  { checksHostKeys = false, isPassive = false } = {},
+): Promise<Machine[]> {
   const all = machinesOf(access, { shares: true });
   await all.loadKeys();
   if (checksHostKeys) await checkKeys(all);
-  await requireCurrentState(declaredOf(access));
+  if (!isPassive) await requireCurrentState(declaredOf(access));
   return all.machines;
 }
 

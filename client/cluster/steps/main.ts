@@ -9,6 +9,7 @@ import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
 import { needsLaunchers, runWithLaunchers, type WITH_LAUNCHERS } from "./deploy";
+import { checkRelease, recordRelease } from "./deploy/release";
 import { releaseVolume } from "./deploy/release-volume";
 import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
@@ -30,6 +31,8 @@ const STEPS: {
   ) => Promise<void> | void;
 } = {
   "drain-agent": drainAgent,
+  "check-release": checkRelease,
+  "record-release": recordRelease,
   "release-volume": releaseVolume,
   "remove-launcher": removeLauncher,
   "remove-task": removeTask,

@@ -3,13 +3,30 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { attempt } from "../../../lib/contracts/attempt";
+import { attempt, parsed } from "../../../lib/contracts/attempt";
 import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-steps";
+import { sha256 } from "../../../lib/contracts/hash";
 import { textOf } from "../../ssh-keys/read-key";
+import { inMemory, type Memo } from "../releases/checkout";
 import { Seat } from "../ssh/run-sharing";
 
 export function terraformPid(): number {
   return Number(process.env.TERRAFORM_PID) || process.ppid;
+}
+
+/** Identifies the run, also after the folder of its steps was removed for being idle. */
+export function runId(): string {
+  const pid = terraformPid();
+  const start =
+    attempt(
+      () =>
+        fs
+          .readFileSync(`/proc/${pid}/stat`, "utf8")
+          .replace(/^.*\) /s, "")
+          .split(" ")[19],
+    ) ?? attempt(() => outputOf("ps", "-o", "lstart=", "-p", `${pid}`));
+  const boot = textOf("/proc/sys/kernel/random/boot_id");
+  return sha256(JSON.stringify([os.hostname(), boot, process.cwd(), pid, start])).slice(0, 12);
 }
 
 let seat: { readonly taken?: Seat } | undefined;
@@ -41,6 +58,22 @@ export function oncePerRun(name: string, question: () => Promise<boolean>): Prom
     return textOf(file) === "true";
   });
 }
+
+const ofProcess = inMemory();
+
+/** A value that all steps of the run share. If several read it at once, the first result counts. */
+export const sharedInRun: Memo = <Value>(key: string, read: () => Value) =>
+  ofProcess(key, () => {
+    const folder = ownSeat()?.folder;
+    if (folder === undefined) return read();
+    const file = path.join(folder, `${sha256(key).slice(0, 16)}.value`);
+    const known = () => parsed<{ value: Value }>(textOf(file));
+    if (known() !== undefined) return known()?.value as Value;
+    const [value, draft] = [read(), `${file}.${process.pid}`];
+    // A link appears with its content, and only if the name is free.
+    attempt(() => (fs.writeFileSync(draft, JSON.stringify({ value })), fs.linkSync(draft, file)));
+    return (known() ?? { value }).value;
+  });
 
 /** Whether one of our commands applies the plan. */
 export function isOfCommand(): boolean {

@@ -1,5 +1,6 @@
 /** The changes that users make outside a deploy. Those of a service or a job go to all masters. */
 import type { HandOver } from "../hand-over-format";
+import type { Signature } from "../release-format";
 
 /** Each goes to all masters. */
 export interface ByHandRequests {
@@ -24,7 +25,10 @@ export interface ByHandRequests {
    * that is stopped gets the image all the same. An image from a folder holds until a deploy installs the definition again, and a digest
    * of a tag until the next pull.
    */
-  "set-image": { params: { name: string; image: string; generation: number }; result: undefined };
+  "set-image": {
+    params: { name: string; image: string; generation: number; by?: Signature };
+    result: undefined;
+  };
   /**
    * The records for a new master, after those that this one has got and not used yet. With `isLast`, this one starts no more runs,
    * and waits for those that have begun.

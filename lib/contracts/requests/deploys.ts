@@ -1,5 +1,6 @@
 /** The requests of provisioners. Each master keeps the definitions on its own, so most go to all of them. All are safe to repeat. */
 import type { TaskInfo } from "../definition-format";
+import type { Signature } from "../release-format";
 import type { TaskSpec } from "../task-spec";
 import type { None } from "./messages";
 import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
@@ -23,6 +24,7 @@ export interface DeployRequests {
       readonly application?: ApplicationDeploy;
       /** Whether the step installs a service, which needs a generation. */
       readonly isService?: boolean;
+      readonly by?: Signature;
     };
     result: Beginning;
   };
@@ -79,6 +81,7 @@ export interface DeployRequests {
       readonly successor?: Successor;
       /** The services of a deploy that ends with `end-outgoing`. If one of them is new, this one may serve until then. */
       readonly declared?: readonly string[];
+      readonly by?: Signature;
     };
     result: Release;
   };
@@ -171,6 +174,7 @@ export interface Installation {
 export interface DeployOptions {
   /** The stack that is being deployed. */
   readonly owner?: Owner;
+  readonly by?: Signature;
   /** The pin on the master that has the newest version of the task. */
   readonly pin?: string;
   /** Pins that take its place, as from `deploy --pull`. */

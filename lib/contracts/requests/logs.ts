@@ -52,7 +52,11 @@ export interface ClusterEvent {
     | "leader"
     | "agent-lost"
     | "agent-back"
-    | "agent-behind";
+    | "agent-behind"
+    | "deployed"
+    | "rolled-back"
+    | "removed"
+    | "changed";
   /** The name of the service or the job. */
   readonly service?: string;
   /** The id of the task. An event about a whole service has its name here. */
@@ -64,6 +68,10 @@ export interface ClusterEvent {
   /** The state in which a task has ended. */
   readonly state?: string;
   readonly reason?: string;
+  /** Only the events of a release have its id, and perhaps a person and a `commitWord`. */
+  readonly release?: string;
+  readonly person?: string;
+  readonly commit?: string;
 }
 
 /** The events in the life of one task. */

@@ -1,4 +1,5 @@
 /** The state of replicas and jobs. `status --json` prints these keys, and scripts of users read them. */
+import type { LiveTask } from "../release-format";
 import type { Scale } from "../scale-format";
 
 /** A definition on a master, and what Mesos runs of the same replica. */
@@ -10,6 +11,8 @@ export interface ReplicaStatus {
   readonly application?: string;
   /** The image that it should run; null if its task has none. */
   readonly image: string | null;
+  /** The release that has brought the version that it should run. Absent if the master has recorded none. */
+  readonly release?: Pick<LiveTask, "time" | "action" | "person" | "commit" | "project">;
   /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. */
   readonly unit: "active" | "inactive" | "failed";
   readonly restarts: number;

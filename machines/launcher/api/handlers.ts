@@ -31,6 +31,7 @@ import { releaseService } from "../commands/services/release-service";
 import { holdSecrets } from "../commands/upload";
 import { handOver } from "../hand-over/command";
 import { declareAliases } from "../names/publisher";
+import { RELEASE_HANDLERS } from "../releases/requests";
 import { checkScale, scaleServices } from "../scaling/commands";
 import { nodeLargeFiles } from "../system/large-files";
 import { UPDATE_HANDLERS } from "../updates/requests";
@@ -59,6 +60,7 @@ export const HANDLERS: Handlers<Requests> = {
   "release-service": releaseService,
   "take-routes": { run: (context, { name }) => takeRoutes(context, requireName(name)) },
   "uninstall-launcher": uninstallLauncher,
+  ...RELEASE_HANDLERS,
   // waits
   "ask-run": askRun,
   "await-run": awaitRun,

@@ -1,8 +1,12 @@
+import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import { sha256 } from "../../../lib/contracts/hash";
+import { HISTORY_PREFIX } from "../../../lib/contracts/release-format";
 import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
 import type { Context } from "../commands/command";
 import { type Job, jobNames, readJob } from "../jobs/job-files";
 import { readServices } from "../model/declared";
+import { readHistory } from "../releases/history-file";
 import { holdJobs, readHandOver } from "./files";
 import { jobHandOver } from "./jobs";
 import { serviceHandOver } from "./services";
@@ -17,9 +21,17 @@ export const handOver: Handler<"hand-over"> = {
       ...context.files.list(context.paths.handOver).flatMap((name) => readHandOver(context, name) ?? []),
       ...[...readServices(context).values()].map((service) => serviceHandOver(context, service)),
       ...jobsOf(context).map((job) => jobHandOver(context, job)),
+      ...historyHandOver(context),
     ];
   },
 };
+
+/** A new master gets the history of each old one, so different ones need different names. */
+function historyHandOver(host: Host): HandOver[] {
+  const history = readHistory(host);
+  const hash = sha256(JSON.stringify(history)).slice(0, 16);
+  return history.releases.length === 0 ? [] : [{ name: `${HISTORY_PREFIX}${hash}`, hash, history }];
+}
 
 function jobsOf(host: Host): Job[] {
   return jobNames(host).flatMap((name) => readJob(host, name) ?? []);

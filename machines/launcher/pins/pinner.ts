@@ -10,6 +10,7 @@ import type { Launcher, Part } from "../daemon/part";
 import { jobFile, jobNames } from "../jobs/job-files";
 import { parseRuns } from "../jobs/runs";
 import { readDefinition, type Service } from "../model/declared";
+import { recordDigest } from "../releases/record";
 import { historyFile } from "./history";
 import {
   isDigest,
@@ -83,7 +84,9 @@ export function pinsPart(launcher: Launcher): Part {
     const { name, tag } = one;
     if (one.isFloating && readPin(host, name, tag) === undefined) writePin(host, name, tag, "");
     const digest = await reportedDigest(host, launcher.view, start);
-    if (digest !== undefined && unpinned.delete(one)) writePin(host, name, tag, digest);
+    if (digest === undefined || !unpinned.delete(one)) return;
+    writePin(host, name, tag, digest);
+    await recordDigest(host, name, tag, digest);
   }
 
   return { step, reload };

@@ -12,6 +12,7 @@ import { nextGeneration } from "../commands/services/next-generation";
 import { awaitedRoutesFile, pausedFile } from "../commands/services/service-files";
 import { readService } from "../model/declared";
 import { newestPin } from "../pins/current";
+import { recordRepetitions } from "../releases/record";
 import { beginDeploy, deferWait, endDeploy, requireNotUndone } from "./application";
 import { followFailure, judgeFailure } from "./failure";
 import { markAwaited, readApplication, readUpdate } from "./records";
@@ -25,11 +26,12 @@ const isHosted = (): boolean => true;
 export const UPDATE_HANDLERS: Handlers<Pick<DeployRequests, Names>> = {
   "begin-step": {
     isHosted,
-    async run(context, { name, application, isService }) {
+    async run(context, { name, application, isService, by }) {
       if (name !== undefined) requireName(name);
       if (application !== undefined) {
         for (const one of [application.name, ...Object.keys(application.versions)]) requireName(one);
         await beginDeploy(context, application, name);
+        await recordRepetitions(context, Object.keys(application.versions), by);
       }
       return {
         pending: application === undefined ? [] : pendingIn(context, application),

@@ -11,6 +11,7 @@ import { isChangedAfter } from "../commands/services/wanted";
 import { isDamaged } from "../model/damage";
 import type { Service } from "../model/declared";
 import { readArchive, storeArchive } from "../model/task-files";
+import { recordUndo } from "../releases/record";
 import { writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions, writesToVolume } from "./service";
 
@@ -66,5 +67,6 @@ export async function returnTo(
   }
   await noteOutcome(context, service, definitions[0]);
   await switchTo(context, service, definitions, generation + 1);
+  await recordUndo(context, name, generation, DOES_NOT_START);
   return !service.isPaused;
 }

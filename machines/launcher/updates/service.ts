@@ -9,6 +9,7 @@ import { previousFile } from "../commands/services/service-files";
 import { switchTo } from "../commands/services/switch-to";
 import { isDamaged } from "../model/damage";
 import { readDefinition, readService, type Service } from "../model/declared";
+import { recordUndo } from "../releases/record";
 import { readApplication, readUpdate, type ServiceUpdate, updateFile, writeUpdate } from "./records";
 
 /** Terraform goes on with other services after one has failed. These must not get the version that the rest have just left. */
@@ -92,6 +93,7 @@ export async function undoUpdate(
   writeUpdate(context, service.name, { ...update, cause, undone });
   if (!update.wasHealthy) await noteOutcome(context, service, update.before[0]);
   await switchTo(context, service, update.before, update.generation + 1);
+  await recordUndo(context, service.name, update.generation, cause);
   return true;
 }
 

@@ -67,7 +67,15 @@ function remove(
   return runStep(
     sandbox,
     "remove-task",
-    { ...masters(hosts), name: "web", owner, elsewhere: [], ...more },
+    {
+      ...masters(hosts),
+      name: "web",
+      owner,
+      elsewhere: [],
+      stack: "shop",
+      sources: { project: ".", folders: {} },
+      ...more,
+    },
     env,
   );
 }

@@ -47,6 +47,8 @@ function start(more: Partial<StepInputs["start-service"]> = {}, env: Record<stri
     owner: { id: "1", stack: "shop" },
     spec: ['{"args":', '["$HOME \' "]}'],
     secretFiles: [],
+    stack: "shop",
+    sources: { project: ".", folders: { web: "." } },
   };
   return runStep(
     sandbox,

@@ -19,13 +19,14 @@ export interface Connection {
   readonly outcomes: ReadonlyMap<string, Outcome>;
 }
 
-/** Runs a step with one session for each master. At a destroy, it waits for no master that boots. */
+/** Runs a step with one session for each master. At a destroy, it waits for no master that boots. `connect` explains `isPassive`. */
 export async function withLaunchers(
   { access, root }: OnMasters,
   work: (connection: Connection) => Promise<unknown>,
+  { isPassive = false } = {},
 ): Promise<void> {
   const isDeploy = !("stored" in access);
-  const machines = await connect(access, { checksHostKeys: isDeploy });
+  const machines = await connect(access, { checksHostKeys: isDeploy, isPassive });
   const [outcomes, end] = [new Map<string, Outcome>(), new AbortController()];
   const runs: Promise<void>[] = [];
   const open: OpenChannel = (record, to) => {

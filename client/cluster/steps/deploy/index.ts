@@ -11,10 +11,14 @@ import { checkBackup } from "./check-backup";
 import { withLaunchers } from "./connection";
 import { type Launchers, Reported } from "./launchers";
 import { installationOf } from "./local-upload";
+import { requireNewerCommit, signatureOf } from "./release";
 import { endUpdate, installJob, runJob, startService } from "./tasks";
 import type { Uploads } from "./update";
 
-type Inputs = Omit<DeployStepInputs, "remove-task" | "remove-launcher" | "drain-agent" | "release-volume">;
+type Inputs = Omit<
+  DeployStepInputs,
+  "remove-task" | "remove-launcher" | "drain-agent" | "release-volume" | "check-release" | "record-release"
+>;
 
 /** The steps of a deploy, given their launchers. Simulations call these too. */
 export const WITH_LAUNCHERS: {
@@ -35,23 +39,30 @@ export const WITH_LAUNCHERS: {
     const piece = files && { offset: files.offset, text: files.parts.join("") };
     if (piece?.text !== "") await launchers.all("hold-secrets", { name, owner, secrets, piece });
   },
-  "start-service"(launchers, input) {
+  async "start-service"(launchers, input) {
+    await requireNewerCommit(launchers, input);
     const { limitSec, givesUp, application } = input;
-    const update = { application, uploads: uploadsOf(input) };
+    const update = { application, uploads: uploadsOf(input), by: signatureOf(input) };
     return startService(launchers, { ...installationOf(input), limitSec, givesUp, ...update });
   },
   "install-job": install,
-  "run-job": (launchers, input) => runJob(launchers, { ...input, uploads: uploadsOf(input) }),
+  "run-job": (launchers, input) =>
+    runJob(launchers, { ...input, uploads: uploadsOf(input), by: signatureOf(input) }),
   async "check-backup"(launchers, input) {
     await install(launchers, input);
     const agent = await connectOne(input.agent, { checksHostKeys: true });
     await checkBackup(launchers, input.name, agent);
   },
-  "end-update": (launchers, { application, only }) => endUpdate(launchers, application, only),
+  "end-update": (launchers, input) => endUpdate(launchers, input.application, input.only, signatureOf(input)),
 };
 
-function install(launchers: Launchers, input: JobInstallation): Promise<void> {
-  return installJob(launchers, { ...installationOf(input), generation: Number(input.generation) });
+async function install(launchers: Launchers, input: JobInstallation): Promise<void> {
+  await requireNewerCommit(launchers, input);
+  await installJob(launchers, {
+    ...installationOf(input),
+    generation: Number(input.generation),
+    by: signatureOf(input),
+  });
 }
 
 function uploadsOf({ uploads }: Update): Uploads | undefined {

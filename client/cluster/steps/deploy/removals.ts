@@ -10,18 +10,20 @@ import { report } from "../report";
 import { mayBeDestroy } from "../terraform-run";
 import { type Connection, withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
+import { requireNewerCommit, signatureOf } from "./release";
 
 export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void> {
   const { root, name, owner } = input;
   const successor = successorOf(name, input.elsewhere);
   const declared = input.declared?.length && !mayBeDestroy() ? input.declared : undefined;
-  return withLaunchers(input, (connection) =>
-    onMasters(connection, {
+  return withLaunchers(input, async (connection) => {
+    await requireNewerCommit(connection.launchers, input);
+    await onMasters(connection, {
       what: `stopping ${name}`,
       // A follower that came first would wait for a task that the leader starts again.
       isAtOnce: true,
       async ask(launchers, { record }) {
-        const params = { name, owner, successor, declared };
+        const params = { name, owner, successor, declared, by: signatureOf(input) };
         const { keptFor, isOutgoing } = await launchers.on(record, "release-service", params);
         if (isOutgoing)
           report({
@@ -36,8 +38,8 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
         report({ text: `${name} keeps running; it ${fate}`, result: "moved to another stack" });
       },
       old: oldRelease(root, name, owner, successor),
-    }),
-  );
+    });
+  });
 }
 
 export function successorOf(name: string, elsewhere: readonly TaskElsewhere[]): Successor | undefined {

@@ -1,5 +1,6 @@
 /** Installs services and jobs on all masters, and waits for them. */
 import type { ApplicationStep } from "../../../../lib/contracts/deploy-steps";
+import type { Signature } from "../../../../lib/contracts/release-format";
 import type {
   ApplicationDeploy,
   Beginning,
@@ -17,6 +18,7 @@ import { WaitProgress } from "./wait-progress";
 interface InUpdate {
   readonly application?: ApplicationStep;
   readonly uploads?: Uploads;
+  readonly by?: Signature;
 }
 
 export type ServiceStart = Omit<Installation & ServiceOptions, "generation" | "application"> &
@@ -29,7 +31,7 @@ export async function startService(
   const { name, limitSec, staysStopped } = service;
   // The last deploy may have undone them.
   await uploads?.ensure();
-  const update = new UpdateStep(launchers, name, staysStopped ? undefined : application, uploads);
+  const update = new UpdateStep(launchers, name, staysStopped ? undefined : application, uploads, service.by);
   const answers = await update.begin({ isService: true });
   // This computer's clock may be wrong, so it has no say.
   const generation = Math.max(...answers.map((one) => one.generation ?? 0));
@@ -88,9 +90,9 @@ function newestPin(answers: readonly Beginning[]): string | undefined {
 
 export async function runJob(
   launchers: Launchers,
-  { name, application, uploads }: InUpdate & { readonly name: string },
+  { name, application, uploads, by }: InUpdate & { readonly name: string },
 ): Promise<void> {
-  const update = new UpdateStep(launchers, name, application, uploads);
+  const update = new UpdateStep(launchers, name, application, uploads, by);
   await (application === undefined ? launchers.findLeader() : update.begin());
   await uploads?.ensure();
   // The new services may wait for this job, and the outgoing ones for them.
@@ -124,8 +126,9 @@ export async function endUpdate(
   launchers: Launchers,
   application: ApplicationDeploy,
   only?: readonly string[],
+  by?: Signature,
 ): Promise<void> {
   const awaited = only ?? Object.keys(application.versions);
-  await new UpdateStep(launchers, undefined, { ...application, awaited, started: [] }).begin();
+  await new UpdateStep(launchers, undefined, { ...application, awaited, started: [] }, undefined, by).begin();
   await launchers.all("end-update", { application: application.name, only });
 }

@@ -1,4 +1,5 @@
 import type { ApplicationStep } from "../../../../lib/contracts/deploy-steps";
+import type { Signature } from "../../../../lib/contracts/release-format";
 import type {
   Beginning,
   Fate,
@@ -27,13 +28,14 @@ export class UpdateStep {
     private readonly name: string | undefined,
     private readonly application: ApplicationStep | undefined,
     private readonly uploads?: Uploads,
+    private readonly by?: Signature,
   ) {}
 
   /** Begins the step on all masters, and waits for the services that it needs, if no other step does. */
   public async begin({ isService = false } = {}): Promise<Beginning[]> {
-    const { launchers, name, application } = this;
+    const { launchers, name, application, by } = this;
     const ask = async (): Promise<Beginning[]> => {
-      const answers = await launchers.all("begin-step", { name, application, isService });
+      const answers = await launchers.all("begin-step", { name, application, isService, by });
       launchers.noteLeader(answers);
       return answers;
     };

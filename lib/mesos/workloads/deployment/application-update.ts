@@ -11,6 +11,7 @@ import { localStep } from "../../ssh/step";
 import { awaitedBy } from "../task-properties/task-link";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { type LauncherAccess, onMasters } from "./launcher-access";
+import type { Release } from "./release";
 import type { TaskPolicies } from "./task-policies";
 
 const ID = "Whole update";
@@ -32,6 +33,7 @@ export class ApplicationUpdate extends Construct {
   private readonly deploy: ApplicationDeploy;
 
   /**
+   * @param folder that of its Compose file
    * @param patient the services whose `startTimeoutSec` the user has set
    * @param afterStart for each service and job, the services whose start is enough for it
    */
@@ -39,9 +41,11 @@ export class ApplicationUpdate extends Construct {
     scope: Construct,
     private readonly launcher: LauncherAccess & {
       readonly policies: TaskPolicies;
+      readonly release: Release;
       readonly tasks: { waitingFor(taskName: string): string[] };
     },
     name: string,
+    public readonly folder: string,
     private readonly patient: ReadonlySet<string>,
     private readonly afterStart: ReadonlyMap<string, readonly string[]>,
   ) {
@@ -78,7 +82,11 @@ export class ApplicationUpdate extends Construct {
     const last = new NullResource(this, "Resource", {
       triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
       provisioners: [
-        localStep(this, "end-update", { ...onMasters(this.launcher), application: this.deploy }),
+        localStep(this, "end-update", {
+          ...onMasters(this.launcher),
+          ...this.launcher.release.inputFor([...this.services.keys()][0]),
+          application: this.deploy,
+        }),
       ],
     });
     this.launcher.policies.keepLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));

@@ -86,6 +86,11 @@ export class FolderImages extends Construct {
     return this.plans.get(source)?.dockerfile;
   }
 
+  /** The folder from which an image is built, if it is one of these. */
+  public folderOf(image: string): string | undefined {
+    return this.find(image)?.plan.folder;
+  }
+
   /** Notes that a service or job runs an image, if it is one of these. */
   public addTask(image: string, taskName: string): void {
     this.find(image)?.tasks.push(taskName);

@@ -47,6 +47,7 @@ export function installOnLaunchers(
   const sent = sentSecrets(scope, secrets);
   const last = step({
     ...task,
+    ...launcher.release.inputFor(name),
     spec: partsOf(definitionText(spec)),
     secretFiles: Object.entries(secrets).flatMap(([key, { _file }]) =>
       _file === undefined ? [] : [[definitionText(key), _file] as const],

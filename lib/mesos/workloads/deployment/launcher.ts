@@ -24,6 +24,7 @@ import { guardSimulatedCopy } from "./simulated-copy";
 import { TaskPolicies } from "./task-policies";
 import { LauncherFiles } from "./launcher-files";
 import { type LauncherProps, validateLauncherOptions } from "./launcher-props";
+import { Release } from "./release";
 import { Teardown } from "./teardown";
 import type { ClusterLauncher, IMesosCluster } from "../i-mesos-cluster";
 import { RawBlock } from "../../../private/raw-block";
@@ -75,6 +76,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly routes: DeclaredRoutes;
   /** Stops them when they leave the program. */
   public readonly teardown: Teardown;
+  /** Records their deploys, and refuses older commits. */
+  public readonly release: Release;
   /** The launcher's files on the masters. */
   public readonly files: LauncherFiles;
   /** The builds for which the tasks of each application wait. */
@@ -101,11 +104,13 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.masterRoleArn = props.masterRoleArn;
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
+    this.release = new Release(this, forget);
     this.teardown = new Teardown(this, "Teardown", {
       ...props,
       launcherRoot: this.root,
       agents: props.agents.members ?? [],
       hasLastStep: () => this.policies.hasLastStep,
+      release: () => this.release.inputFor(),
       forget,
     });
     this.files = new LauncherFiles(this, props);

@@ -10,6 +10,7 @@ import { fingerprintsTrigger } from "../task-definitions/fingerprints";
 import { hasLazyText, specTriggers, withLazyTexts } from "../task-definitions/spec-record";
 import { SecretRights } from "../task-definitions/secret-rights";
 import type { CompleteTask } from "../task-properties/task-rules";
+import { ApplicationUpdate } from "./application-update";
 import { Applications } from "./applications";
 import { warnOfAwsMistakes } from "./aws-warnings";
 import { Launcher } from "./launcher";
@@ -49,6 +50,10 @@ export function declareTask(
   launcher.teardown.add(task.taskName, isJob);
   launcher.folderImages?.addTask(task.image, task.taskName);
   launcher.files.requireGate();
+  launcher.release.add(
+    task.taskName,
+    launcher.folderImages?.folderOf(task.image) ?? ApplicationUpdate.of(scope)?.folder,
+  );
   return [
     launcher.teardown.services,
     ...launcher.files.upload(),

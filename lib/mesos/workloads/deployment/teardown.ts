@@ -7,7 +7,7 @@ import {
   Token,
 } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
-import type { OnMasters } from "../../../contracts/deploy-steps";
+import type { OfRelease, OnMasters } from "../../../contracts/deploy-steps";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ImageBuild } from "../../../contracts/image-build";
 import type { TerraformData } from "../../../private/terraform-data";
@@ -37,6 +37,8 @@ export interface TeardownProps extends ClusterBasics {
   readonly agents: readonly AgentMember[];
   /** Whether a step follows all tasks, which can stop a renamed service. */
   readonly hasLastStep: () => boolean;
+  /** The input by which a removal is signed. */
+  readonly release: () => OfRelease;
 }
 
 /**
@@ -78,6 +80,7 @@ export class Teardown extends Construct {
     const owner = { id: '${try(self.output.owner, "")}', stack };
     const removal = () => ({
       ...this.masters,
+      ...props.release(),
       name: stored("service"),
       owner,
       elsewhere: elsewhere(),

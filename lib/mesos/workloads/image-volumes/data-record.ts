@@ -1,12 +1,5 @@
 import { posix } from "node:path";
-import {
-  dependable,
-  Lazy,
-  type TerraformElement,
-  TerraformModule,
-  TerraformResource,
-  TerraformStack,
-} from "cdktf";
+import { dependable, Lazy, TerraformStack } from "cdktf";
 import {
   type DataMount,
   memoryFile,
@@ -15,7 +8,7 @@ import {
   type ServiceData,
 } from "../../../contracts/data-losses";
 import { sha256 } from "../../../contracts/hash";
-import { elementsByAddress } from "../../../private/references";
+import { managedElements } from "../../../private/references";
 import { pathRecordOf } from "../../../private/rename-guard";
 import { childOf } from "../../../private/shared-children";
 import { TerraformData } from "../../../private/terraform-data";
@@ -24,11 +17,12 @@ import { atDestroy } from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
 import type { Launcher } from "../deployment/launcher";
 import { waitFor } from "../deployment/preparations";
+import { DATA_GATE } from "../deployment/release";
 import type { TaskVolume } from "../task-properties/task-volume";
 import type { IVolume } from "../volumes/volume";
 import { Volumes } from "../volumes/volumes";
 
-const [ID, GATE] = ["ComposeData", "DataGate"];
+const ID = "ComposeData";
 
 /**
  * Records where the tasks and Compose services of a cluster keep their data. One resource has them all, so that it sees a renamed one.
@@ -91,15 +85,14 @@ export class DataRecord extends TerraformData {
 
   /** It depends on the whole stack, so Terraform destroys it before it changes anything else. */
   private createGate(launcher: Launcher): void {
-    const gate = new TerraformData(launcher, GATE, {
+    const gate = new TerraformData(launcher, DATA_GATE, {
       triggersReplace: { check: this.check.getStringAttribute("id") },
       provisioners: [atDestroy(this.step())],
     });
     const others = () =>
-      [...elementsByAddress(TerraformStack.of(this))]
-        .filter(([, one]) => one.node.id !== GATE && isManaged(one))
-        .map(([address]) => address)
-        .sort();
+      managedElements(TerraformStack.of(this)).flatMap(([address, one]) =>
+        one.node.id === DATA_GATE ? [] : address,
+      );
     gate.addOverride("depends_on", Lazy.anyValue({ produce: others }));
     withMetadata(gate, () => ({ isGuard: true }));
   }
@@ -115,12 +108,6 @@ export class DataRecord extends TerraformData {
     const [record, memory] = [this.friendlyUniqueId, this.memory.friendlyUniqueId];
     return localStep(this, "check-data", { record, memory, hash: this.hash, id });
   }
-}
-
-/** Whether it is a module or a resource of the synthesized stack. cdktf leaves out a resource after `moveTo` or `moveToId`. */
-function isManaged(one: TerraformElement): boolean {
-  if (one instanceof TerraformModule) return true;
-  return one instanceof TerraformResource && !(one as unknown as { _hasMoved: boolean })._hasMoved;
 }
 
 /** The name of a volume in the record. */

@@ -105,7 +105,12 @@ function createRun(
   installed: NullResource,
 ): NullResource {
   const launcher = Launcher.of(task.cluster);
-  const input = { ...onMasters(launcher), name: task.taskName, uploads: mountedUploads(task) };
+  const input = {
+    ...onMasters(launcher),
+    ...launcher.release.inputFor(task.taskName),
+    name: task.taskName,
+    uploads: mountedUploads(task),
+  };
   const whole = ApplicationUpdate.of(scope);
   const run = new NullResource(scope, "Run", {
     triggers: { version: version.id },

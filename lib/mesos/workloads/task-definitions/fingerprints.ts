@@ -8,15 +8,12 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { folderPath } from "../../../contracts/artifact-folder";
 import { attempt } from "../../../contracts/attempt";
-import { FINGERPRINTS_TRIGGER } from "../../../contracts/spec-record";
+import { FINGERPRINTS_KEY, FINGERPRINTS_TRIGGER } from "../../../contracts/spec-record";
 import type { TaskSpec } from "../../../contracts/task-spec";
 import { isUnitTest } from "../../../private/unit-test";
 import type { CompleteTask } from "../task-properties/task-rules";
 import { withoutTexts } from "./spec-record";
 import { definitionText } from "./task-definition";
-
-/** This entry changes if another key has made the last deploy. All others then change too. */
-const KEY_ENTRY = "(SSH key)";
 
 /**
  * The trigger with the fingerprints, which must never replace its resource. There is none if the synth cannot read a private key, and
@@ -43,7 +40,9 @@ export function fingerprintsTrigger(
     createHmac("sha256", key).update(JSON.stringify(parts)).digest("hex").slice(0, 6);
   const prints = texts.map(([name, value]) => [name, print(cluster.clusterName, name, value)]);
   if (prints.length === 0) return {};
-  return { [FINGERPRINTS_TRIGGER]: definitionText(Object.fromEntries([[KEY_ENTRY, print()], ...prints])) };
+  return {
+    [FINGERPRINTS_TRIGGER]: definitionText(Object.fromEntries([[FINGERPRINTS_KEY, print()], ...prints])),
+  };
 }
 
 /** The same for all copies of a key, whatever their line ends are. A public key is no secret, so it gives nothing. */

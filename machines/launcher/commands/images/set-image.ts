@@ -7,19 +7,21 @@ import { currentOf } from "../../pins/current";
 import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
+import { recordImage } from "../../releases/record";
 import { changing, type Context, Failure, requireName } from "../command";
 import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
 import { switchTo } from "../services/switch-to";
 import { isChangedAfter } from "../services/wanted";
 
 export const setImage: Handler<"set-image"> = {
-  async run(context, { name: given, image, generation }) {
+  async run(context, { name: given, image, generation, by }) {
     const name = requireName(given);
     if (!/^[\w./:@-]+$/.test(image) || !/^\d{14}$/.test(`${generation}`))
       throw new Refusal("bad-request", `${name} needs the name of an image, and a generation of 14 digits`);
     await changing(context, name, () =>
       isJob(context, name) ? setOfJob(context, name, image) : setOfService(context, name, image, generation),
     );
+    await recordImage(context, name, by);
   },
 };
 

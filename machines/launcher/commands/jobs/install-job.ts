@@ -27,6 +27,7 @@ import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
+import { recordInstallation } from "../../releases/record";
 import { giveUpService } from "../change-of-kind";
 import { type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
@@ -43,6 +44,7 @@ export const installJob: Handler<"install-job"> = {
     const job = requireName(params.name);
     const generation = requireGeneration(params.generation);
     await withUpload(context, params, (upload) => install(context, job, upload(), `${generation}`, params));
+    await recordInstallation(context, job, params.by);
     const found = await shortages(context, { job }).catch(() => []);
     return { shortages: found.map(({ text }) => text) };
   },

@@ -6,14 +6,17 @@ import { decisionText, isStandby, reasonToWait } from "../../model/decision";
 import { damagedFiles } from "../../model/damage";
 import { inUse, readService } from "../../model/declared";
 import { readRecord } from "../../model/record";
+import { ReleaseEvents } from "../../releases/events";
 import { requireName } from "../command";
 
 export const events: Handler<"events"> = {
   async run(context, { service: name, follow }, emit) {
     if (name !== undefined) requireName(name);
-    const reader = new EventReader(context);
+    const readers = [new EventReader(context), new ReleaseEvents(context)];
     do {
-      const shown = reader.next().filter(({ service }) => name === undefined || service === name);
+      const shown = readers
+        .flatMap((one) => one.next())
+        .filter(({ service }) => name === undefined || service === name);
       if (shown.length > 0) emit(shown);
     } while (follow && (await context.pause(1)));
   },

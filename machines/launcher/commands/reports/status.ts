@@ -1,3 +1,4 @@
+import type { LiveTask } from "../../../../lib/contracts/release-format";
 import type { ReplicaStatus, TaskStatus } from "../../../../lib/contracts/requests/status";
 import { imageOf } from "../../../runtime/model/definition";
 import type { MasterState } from "../../../runtime/model/mesos-json";
@@ -20,6 +21,7 @@ import { readRecord, type TaskRecord } from "../../model/record";
 import { listedMounts } from "../../model/volume-use";
 import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
+import { readLive } from "../../releases/history-file";
 import { restOf } from "../../services/backoff";
 import { rollbackCause } from "../../updates/service";
 import type { Command } from "../command";
@@ -63,6 +65,7 @@ export async function statusOf(
     (asked ??= groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task));
   const growing = new Set(view.tasks.filter(({ mayGrow }) => mayGrow).map(({ id }) => id));
   const refusals = groupBy(readRefusals(host), ({ service }) => service);
+  const released = new Map(readLive(host)?.tasks.map((task) => [task.name, task]));
   const replicas: ReplicaStatus[] = [];
   for (const service of services) {
     const [protection, cause] = [readPolicy(host, service.name)?.mode, rollbackCause(host, service)];
@@ -81,6 +84,7 @@ export async function statusOf(
       }
       replicas.push({
         ...knownHere(host, service, task, record, mesos),
+        release: releaseOf(task, released.get(service.name)),
         launcher_down: isDown || undefined,
         out_of_memory: growing.has(task.id)
           ? recentLackOfMemory((await attempts()).get(task.id) ?? [], host.clock.now())
@@ -95,6 +99,13 @@ export async function statusOf(
     }
   }
   return replicas;
+}
+
+/** A record of another version would name the wrong commit. */
+function releaseOf({ hash }: Installed, live: LiveTask | undefined): ReplicaStatus["release"] {
+  if (live?.hash !== hash) return undefined;
+  const { time, action, person, commit, project } = live;
+  return { time, action, person, commit, project };
 }
 
 function knownHere(

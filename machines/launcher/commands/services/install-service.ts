@@ -13,6 +13,7 @@ import { writeScale } from "../../model/scale";
 import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
+import { recordInstallation } from "../../releases/record";
 import { prepareRoutes } from "../../routes/service-routes";
 import { widenRoutes } from "../../scaling/apply";
 import { installPolicy } from "../../scaling/commands";
@@ -49,6 +50,7 @@ export const installService: Handler<"install-service"> = {
       await takeOverRoutes(context);
       await install(context, name, upload(), generation, params);
       context.files.remove(handOverFile(context, name));
+      await recordInstallation(context, name, params.by);
     });
     const awaitsRoutes = context.files.exists(awaitedRoutesFile(context, name));
     return { isLeading: await leadsNow(context), awaitsRoutes };

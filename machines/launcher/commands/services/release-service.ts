@@ -2,6 +2,7 @@ import type { ParamsOf } from "../../../../lib/contracts/requests";
 import type { Release } from "../../../../lib/contracts/requests/deploys";
 import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
+import { recordRemoval } from "../../releases/record";
 import { changing, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
 import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
@@ -13,9 +14,10 @@ import { kindOf, stopServices } from "./stop-service";
 export const releaseService: Handler<"release-service"> = {
   // The last job takes a link in Mesos' own folder with it.
   isHosted: (host, { name }) => kindOf(host, name) === "service",
-  async run(context, { name, owner, ...plans }) {
+  async run(context, { name, owner, by, ...plans }) {
     const heirs = heirsOf(context, [requireName(name)]);
     const fate = await release(context, name, owner, plans);
+    if (fate.keptFor === undefined) await recordRemoval(context, name, by);
     if (fate.keptFor === undefined && !fate.isOutgoing)
       for (const heir of heirs) await takeRoutes(context, heir);
     return fate;

@@ -1,0 +1,82 @@
+/** Compares the commits of a checkout with the live ones, for a plan that changes something. */
+import { clusterOf } from "../../client/cluster/deployed-cluster";
+import { mastersOf } from "../../client/cluster/launcher";
+import { type ClusterOutput, ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
+import { inMemory, readCheckout, repositoriesOf } from "../../client/cluster/releases/checkout";
+import { judgeCommits } from "../../client/cluster/releases/older-commit";
+import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
+import { stepInput } from "../../client/stacks/template";
+import type { PlannedStack } from "../../client/terraform/stack-runner";
+import type { Sources } from "../../lib/contracts/release-format";
+import type { LiveCommits } from "../../lib/contracts/requests/releases";
+import { changesOf } from "./summary/changes";
+import type { PlannedCommit } from "./summary/summary";
+import { tasksOf } from "./summary/tasks";
+
+/** The part of a plan that is about commits. */
+export interface PlannedCommits {
+  readonly commits: readonly PlannedCommit[];
+  readonly warnings: readonly string[];
+  /** Why a deploy must not apply the plan. */
+  readonly refusal?: string;
+}
+
+/** Undefined if the plan changes nothing, or nothing of it is in git. The masters are not asked then. */
+export async function plannedCommits(
+  { plan, template, folder }: PlannedStack,
+  ask = askLiveCommits,
+): Promise<PlannedCommits | undefined> {
+  if (plan === undefined) return undefined;
+  const [changes, memo] = [changesOf(plan, template), inMemory()];
+  const outputs = Object.entries(plan.output_changes ?? {}).flatMap(([name, { before }]) =>
+    before ? ownOutputs({ [name]: { value: before } }) : [],
+  );
+  const parts: PlannedCommits[] = [];
+  for (const { block, cluster, planned } of changes) {
+    const sources = planned.deposed === undefined ? stepInput(block, "record-release")?.sources : undefined;
+    const checkout = sources && readCheckout(folder, unescaped(sources), memo);
+    if (checkout === undefined || repositoriesOf(checkout).length === 0) continue;
+    const leaving = tasksOf(changes).leaving.filter(({ teardown }) => teardown.cluster === cluster);
+    const names = [...checkout.tasks.keys(), ...leaving.map(({ name }) => name)];
+    const output = outputs.find(({ name }) => name === cluster);
+    const { successions, ...verdict } = judgeCommits(
+      checkout,
+      output ? await ask(output, folder, names) : [],
+    );
+    const commits = repositoriesOf(checkout).map(({ folder: top, commit }) => ({
+      ...commit,
+      folder: top,
+      live: successions.flatMap(({ repository, live }) => (repository.folder === top ? live : [])),
+    }));
+    parts.push({ ...verdict, commits });
+  }
+  if (parts.length === 0) return undefined;
+  return {
+    commits: [
+      ...new Map(parts.flatMap(({ commits }) => commits).map((one) => [JSON.stringify(one), one])).values(),
+    ],
+    warnings: [...new Set(parts.flatMap(({ warnings }) => warnings))],
+    refusal: parts.find(({ refusal }) => refusal !== undefined)?.refusal,
+  };
+}
+
+/** The texts in a stack are templates. */
+function unescaped({ project, folders }: Sources): Sources {
+  const plain = (text: string): string => text.replace(/([$%])\1\{/g, "$1{");
+  const entries = Object.entries(folders).map(([name, folder]) => [name, plain(folder)] as const);
+  return { project: plain(project), folders: Object.fromEntries(entries) };
+}
+
+/** The answers of the masters that have one. A deploy that needs the others fails by itself. */
+async function askLiveCommits(
+  output: ClusterOutput,
+  folder: string,
+  names: readonly string[],
+): Promise<LiveCommits[]> {
+  try {
+    const masters = mastersOf(await withKeyAgents(clusterOf(output, folder)));
+    return (await masters.each("live-commits", { names })).flatMap(({ result }) => result ?? []);
+  } catch {
+    return [];
+  }
+}

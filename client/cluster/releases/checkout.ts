@@ -1,0 +1,82 @@
+/** The commits from which a stack is deployed, and the person who does it. */
+import { randomBytes } from "node:crypto";
+import * as os from "node:os";
+import * as path from "node:path";
+import {
+  type Origin,
+  PERSON_VARIABLE,
+  type Signature,
+  type Sources,
+} from "../../../lib/contracts/release-format";
+import { userName } from "../../terminal/user-name";
+import { git, readRepository, type Repository, shortLine, workTreeOf } from "./repository";
+
+/** The repositories of a stack's `Sources`. */
+export interface Checkout {
+  readonly project?: Repository;
+  /** By the names of the services and jobs. One whose folder is not in git has that of the project. */
+  readonly tasks: ReadonlyMap<string, Repository | undefined>;
+}
+
+/** Remembers the result of `read` under a key. */
+export type Memo = <Value>(key: string, read: () => Value) => Value;
+
+/** A `Memo` for this process. */
+export function inMemory(): Memo {
+  const known = new Map<string, unknown>();
+  return <Value>(key: string, read: () => Value) =>
+    (known.has(key) ? known : known.set(key, read())).get(key) as Value;
+}
+
+/** @param stackFolder the folder to which the sources are relative */
+export function readCheckout(stackFolder: string, sources: Sources, memo: Memo = inMemory()): Checkout {
+  const projectFolder = path.resolve(stackFolder, sources.project);
+  const repositoryOf = (relative: string): Repository | undefined => {
+    const folder = path.resolve(projectFolder, relative);
+    const top = memo(`work tree of ${folder}`, () => workTreeOf(folder));
+    return top === undefined ? undefined : memo(`repository ${top}`, () => readRepository(top));
+  };
+  const project = repositoryOf(".");
+  const tasks = Object.entries(sources.folders).map(
+    ([name, one]) => [name, repositoryOf(one) ?? project] as const,
+  );
+  return { project, tasks: new Map(tasks) };
+}
+
+/** Each repository of a checkout once, those of applications first. */
+export function repositoriesOf({ project, tasks }: Checkout): Repository[] {
+  const all = [...tasks.values(), project].filter((one) => one !== undefined);
+  return [...new Map(all.map((one) => [one.folder, one])).values()];
+}
+
+/** The commits of an application in this checkout. */
+export function originOf({ project }: Checkout, application: Repository | undefined): Origin {
+  return {
+    commit: application?.commit,
+    project: project?.folder === application?.folder ? undefined : project?.commit,
+  };
+}
+
+/** The signature of a command that reads no files of the project. */
+export function newSignature(folder = process.cwd()): Signature {
+  return { id: randomBytes(6).toString("hex"), person: shortLine(personIn(folder)) };
+}
+
+/** Adds the commits of a checkout to a signature. */
+export function withCommits(signature: Signature, checkout: Checkout): Signature {
+  const all = repositoriesOf(checkout);
+  return { ...signature, ...originOf(checkout, all[0]), ancestries: all.map(({ ancestry }) => ancestry) };
+}
+
+/** In CI, the person is the one who has started the job. Nobody checks the name: it is a record, and no proof. */
+function personIn(folder: string): string {
+  const given = [PERSON_VARIABLE, "GITHUB_ACTOR", "GITLAB_USER_LOGIN"].map((name) =>
+    process.env[name]?.trim(),
+  );
+  return (
+    given.find(Boolean) ||
+    git(folder, "config", "user.email") ||
+    git(folder, "config", "user.name") ||
+    `${userName()}@${os.hostname()}`
+  );
+}

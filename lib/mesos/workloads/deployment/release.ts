@@ -1,0 +1,93 @@
+import { relative, resolve } from "node:path";
+import { Lazy, type TerraformElement, TerraformResource, TerraformStack } from "cdktf";
+import type { Construct } from "constructs";
+import type { OfRelease } from "../../../contracts/deploy-steps";
+import { sha256 } from "../../../contracts/hash";
+import { managedElements } from "../../../private/references";
+import { fromStackFolder, realPath } from "../../../private/stack-paths";
+import type { TerraformData } from "../../../private/terraform-data";
+import { terraformLiteral } from "../../../private/terraform-literal";
+import { isUnitTest } from "../../../private/unit-test";
+import { withMetadata } from "../../../private/with-metadata";
+import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
+import { localStep } from "../../ssh/step";
+import { type LauncherAccess, onMasters } from "./launcher-access";
+
+/** The id of the resource that must be destroyed even earlier, so that its refusal leaves the state as it was. */
+export const DATA_GATE = "DataGate";
+
+const gates = new WeakSet<TerraformElement>();
+
+/**
+ * Knows the folders of a stack's tasks, whose commits the steps record. With the first task it creates the resource `Release`, which
+ * depends on the whole stack and is replaced with any change. So its destroy comes first and refuses an older commit, and its
+ * creation comes last and records the deploy. No commit is part of the stack.
+ */
+export class Release {
+  private readonly folders = new Map<string, string>();
+  private resource?: TerraformData;
+
+  /** @param forget whether the machines are gone for good */
+  constructor(
+    private readonly launcher: Construct & LauncherAccess,
+    private readonly forget: boolean,
+  ) {}
+
+  /** @param folder of its image or its Compose file; by default that of the project */
+  public add(taskName: string, folder = "."): void {
+    this.folders.set(taskName, terraformLiteral(relative(realPath("."), realPath(folder)) || "."));
+    this.resource ??= this.createResource();
+  }
+
+  /** The part of a step's input by which it signs the changes of one task, or by default of all. */
+  public inputFor(taskName?: string): OfRelease {
+    const { launcher } = this;
+    // eslint-disable-next-line no-restricted-properties -- a test synthesizes into a temporary folder, and its snapshot must not show that
+    const project = isUnitTest(launcher, process.env) ? "../../.." : fromStackFolder(launcher, resolve());
+    const folders = [...this.folders].filter(([name]) => taskName === undefined || name === taskName);
+    return {
+      stack: terraformLiteral(TerraformStack.of(launcher).node.id),
+      sources: { project: terraformLiteral(project), folders: Object.fromEntries(folders) },
+    };
+  }
+
+  private createResource(): TerraformData {
+    const { launcher, forget } = this;
+    const { hosts, ssh, root } = launcher;
+    const stack = TerraformStack.of(launcher);
+    const others = () =>
+      managedElements(stack).filter(([, one]) => !gates.has(one) && one.node.id !== DATA_GATE);
+    const addresses = () => others().map(([address]) => address);
+    const access = storedAccess(launcher, ssh);
+    const resource = onDestroy(launcher, "Release", {
+      ...{ hosts, ssh, root, forget },
+      // `replace_triggered_by` misses resources that come or go.
+      triggersReplace: {
+        resources: Lazy.stringValue({ produce: () => sha256(addresses().join()).slice(0, 16) }),
+      },
+      before: [localStep(launcher, "record-release", () => ({ ...onMasters(launcher), ...this.inputFor() }))],
+      steps: [
+        localStep(launcher, "check-release", () => ({ access, root: stored("root"), ...this.inputFor() })),
+      ],
+    });
+    gates.add(resource);
+    const watched = () => others().flatMap(([address, one]) => (isSingle(one, stack) ? address : []));
+    resource.addOverride("depends_on", Lazy.anyValue({ produce: addresses }));
+    resource.addOverride("lifecycle.replace_triggered_by", Lazy.anyValue({ produce: watched }));
+    return withMetadata(resource, () => ({ isGuard: true }));
+  }
+}
+
+type Overrides = Readonly<Record<string, unknown>> | undefined;
+
+/** Terraform refuses a module in `replace_triggered_by`, and a resource without instances. */
+function isSingle(one: TerraformElement, stack: TerraformStack): boolean {
+  if (!(one instanceof TerraformResource) || one.count !== undefined || one.forEach !== undefined)
+    return false;
+  const overridesOf = (element: unknown) => (element as { rawOverrides: Overrides }).rawOverrides;
+  const inStack = ["resource", one.terraformResourceType, one.friendlyUniqueId].reduce(
+    (parent, key) => parent?.[key] as Overrides,
+    overridesOf(stack),
+  );
+  return [overridesOf(one), inStack].every((own) => own?.count === undefined && own?.for_each === undefined);
+}
