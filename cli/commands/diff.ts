@@ -30,6 +30,7 @@ names the stacks that have left the program, but are still deployed. Each of sta
   warnings       texts, for example if the masters lose their majority
   notes          texts about what the plan cannot show, for example if the masters do not answer
   openings       only if the firewall of a live cluster changes: texts that say who can connect afterwards
+  commits        only in git: { id, isDirty, subject, branch, folder, live } for each repository; live lists the commits that run
   pulls          only with --pull: { name, cluster, from, to } for each digest that changes; from is null if it is unknown
   pending        only if you name services: the other services and jobs, whose changes are left out
 An item is { name, cluster, action, detail, addresses }. Its detail is for people, and may change between releases.

@@ -83,7 +83,7 @@ export interface KeptTasks extends Origin {
 export interface Release extends Omit<Signature, "ancestries"> {
   /** Of its first change. */
   readonly time: number;
-  /** `deploy`, `rollback`, or the name of another command. A rollback without a person is one of the masters. */
+  /** `deploy`, `rollback`, `remove`, or the name of another command. A rollback without a person is one of the masters. */
   readonly action: string;
   readonly detail?: string;
   readonly tasks: readonly ReleasedTask[];

@@ -5,7 +5,7 @@ export const NO_HISTORY: History = { base: [], releases: [], ancestries: [] };
 
 /** Whether a release gives tasks another version. The others only act on what runs. */
 export function changesVersions({ action }: Pick<Release, "action">): boolean {
-  return action === "deploy" || action === "rollback";
+  return ["deploy", "rollback", "remove"].includes(action);
 }
 
 /** The versions that the services and jobs had at a time, by their names. */

@@ -1,4 +1,5 @@
 import { commitWord, type Release } from "../../../lib/contracts/release-format";
+import { changesVersions } from "../../../lib/contracts/release-history";
 import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
 import type { Store } from "../../runtime/system/ports";
 import { readHistory, readLive } from "./history-file";
@@ -23,7 +24,7 @@ export class ReleaseEvents {
 
 function eventsOf({ id, action, person, detail, tasks, ...release }: Release): ClusterEvent[] {
   const kind = action === "deploy" ? "deployed" : action === "rollback" ? "rolled-back" : "changed";
-  const reason = kind === "changed" ? [action, detail].filter(Boolean).join(" ") : detail;
+  const reason = changesVersions({ action }) ? detail : [action, detail].filter(Boolean).join(" ");
   const common = { kind, release: id, person, reason } as const;
   if (tasks.length === 0)
     return [{ time: release.time, ...common, commit: release.commit && commitWord(release.commit) }];

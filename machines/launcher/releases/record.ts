@@ -32,10 +32,13 @@ export async function recordInstallation(host: Host, name: string, by?: Signatur
   await record(host, by, () => ({ action: "deploy", tasks }));
 }
 
-/** A deploy or a command has removed one. */
+/** A deploy has removed one, or `stop --remove`, which has no stack. */
 export async function recordRemoval(host: Host, name: string, by?: Signature): Promise<void> {
   if (by === undefined) return;
-  await record(host, by, () => ({ action: "deploy", tasks: [{ name, time: now(host), isRemoved: true }] }));
+  await record(host, by, () => ({
+    action: by.stack === undefined ? "remove" : "deploy",
+    tasks: [{ name, time: now(host), isRemoved: true }],
+  }));
 }
 
 /** The command `rollback` has given it another image. Another digest of a tag is no other commit, and deploys keep it. */

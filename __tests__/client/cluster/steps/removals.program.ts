@@ -94,7 +94,12 @@ describe("the removal of a task", () => {
 
     expect([code, stderr]).toEqual([0, expect.stringContaining("it will belong to the stack shop")]);
     const params = { name: "web", owner, successor: { stack: "shop", kind: "service" } };
-    expect(sandbox.read("there/requests")).toBe(`release-service ${JSON.stringify(params)}\n`.repeat(2));
+    const [first = "", ...others] = sandbox.read("there/requests").trimEnd().split("\n");
+    expect(others).toEqual([first]);
+    expect(JSON.parse(first.replace("release-service ", ""))).toEqual({
+      ...params,
+      by: expect.objectContaining({ stack: "shop" }),
+    });
   });
 
   it("counts each result", async () => {

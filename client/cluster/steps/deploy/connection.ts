@@ -19,13 +19,13 @@ export interface Connection {
   readonly outcomes: ReadonlyMap<string, Outcome>;
 }
 
-/** Runs a step with one session for each master. At a destroy, it waits for no master that boots. `connect` explains `isPassive`. */
+/** Runs a step with one session for each master. At a destroy and with `isPassive`, which `connect` explains, it waits for no master that boots. */
 export async function withLaunchers(
   { access, root }: OnMasters,
   work: (connection: Connection) => Promise<unknown>,
   { isPassive = false } = {},
 ): Promise<void> {
-  const isDeploy = !("stored" in access);
+  const isDeploy = !("stored" in access) && !isPassive;
   const machines = await connect(access, { checksHostKeys: isDeploy, isPassive });
   const [outcomes, end] = [new Map<string, Outcome>(), new AbortController()];
   const runs: Promise<void>[] = [];

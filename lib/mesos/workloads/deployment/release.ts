@@ -10,8 +10,8 @@ import { terraformLiteral } from "../../../private/terraform-literal";
 import { isUnitTest } from "../../../private/unit-test";
 import { withMetadata } from "../../../private/with-metadata";
 import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
-import { localStep } from "../../ssh/step";
-import { type LauncherAccess, onMasters } from "./launcher-access";
+import { localStep, stepAccess } from "../../ssh/step";
+import type { LauncherAccess } from "./launcher-access";
 
 /** The id of the resource that must be destroyed even earlier, so that its refusal leaves the state as it was. */
 export const DATA_GATE = "DataGate";
@@ -65,7 +65,14 @@ export class Release {
       triggersReplace: {
         resources: Lazy.stringValue({ produce: () => sha256(addresses().join()).slice(0, 16) }),
       },
-      before: [localStep(launcher, "record-release", () => ({ ...onMasters(launcher), ...this.inputFor() }))],
+      // A master that is down must not delay a deploy that has not needed it.
+      before: [
+        localStep(launcher, "record-release", () => ({
+          access: { ...stepAccess(ssh, hosts), timeoutSec: "0" },
+          root,
+          ...this.inputFor(),
+        })),
+      ],
       steps: [
         localStep(launcher, "check-release", () => ({ access, root: stored("root"), ...this.inputFor() })),
       ],
