@@ -43,7 +43,7 @@ it("is replaced when a resource changes, comes or goes, and watches none that Te
     new TerraformHclModule(stack, "module", { source: "example/module/aws" });
   });
 
-  expect(watched.filter((address) => /\.[a-z]+$|Teardown_Services/.test(address))).toEqual([
+  expect(watched.filter((address) => /\.[a-z]+$|^terraform_data/.test(address))).toEqual([
     "null_resource.single",
   ]);
   expect(block.depends_on).toEqual(expect.arrayContaining(["null_resource.counted", "module.module"]));

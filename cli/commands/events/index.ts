@@ -90,8 +90,7 @@ async function events(
     time >= (since ?? 0) &&
     Math.floor(time) <= (until ?? Infinity) &&
     (names.length === 0 || names.includes(service));
-  // as in status, scripts get the addresses
-  const machines = process.stdout.isTTY ? namesByAddress(cluster) : undefined;
+  const machines = namesByAddress(cluster);
   const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)

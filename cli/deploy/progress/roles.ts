@@ -171,6 +171,7 @@ function partRole(path: string, hasHosts: boolean): Role | undefined {
     return { kind: "cluster", name: "cluster", create: "checking the masters" };
   if (path === "Launcher/AgentCheck")
     return { kind: "cluster", name: "cluster", create: "checking the agents" };
+  if (path === "Launcher/Release") return { kind: "cluster", name: "cluster" };
   const service = /^Launcher\/Teardown\/Services\["(.+)"\]$/.exec(path)?.[1];
   if (service !== undefined) return { kind: "service", name: service, delete: "stopping", removes: true };
   for (const [pattern, steps] of MACHINE_PARTS) {

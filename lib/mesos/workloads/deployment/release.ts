@@ -5,7 +5,7 @@ import type { OfRelease } from "../../../contracts/deploy-steps";
 import { sha256 } from "../../../contracts/hash";
 import { managedElements } from "../../../private/references";
 import { fromStackFolder, realPath } from "../../../private/stack-paths";
-import type { TerraformData } from "../../../private/terraform-data";
+import { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { isUnitTest } from "../../../private/unit-test";
 import { withMetadata } from "../../../private/with-metadata";
@@ -78,7 +78,11 @@ export class Release {
       ],
     });
     gates.add(resource);
-    const watched = () => others().flatMap(([address, one]) => (isSingle(one, stack) ? address : []));
+    // Our own records also change on a computer with another path to the key, which is no release.
+    const watched = () =>
+      others().flatMap(([address, one]) =>
+        isSingle(one, stack) && !(one instanceof TerraformData) ? address : [],
+      );
     resource.addOverride("depends_on", Lazy.anyValue({ produce: addresses }));
     resource.addOverride("lifecycle.replace_triggered_by", Lazy.anyValue({ produce: watched }));
     return withMetadata(resource, () => ({ isGuard: true }));
