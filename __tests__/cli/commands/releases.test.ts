@@ -99,15 +99,13 @@ describe("the command releases", () => {
 
 describe("the commits of replicas", () => {
   const replica = (service: string, digit?: number, action = "deploy"): ReplicaStatus => ({
-    ...{
-      task: `${service}-1-20260101000000`,
-      service,
-      image: "app:1",
-      unit: "active",
-      restarts: 0,
-      state: "",
-      mesos: [],
-    },
+    task: `${service}-1-20260101000000`,
+    service,
+    image: "app:1",
+    unit: "active",
+    restarts: 0,
+    state: "",
+    mesos: [],
     release:
       digit === undefined
         ? undefined

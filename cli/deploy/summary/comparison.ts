@@ -26,16 +26,18 @@ export function withMasters(task: Task, declaration: Declaration, tasks: Tasks):
   const { spec, replicas } = declaration;
   const comparison = spec ? withDeclared(task, spec, declaration, tasks) : withRecorded(task, tasks);
   // After a failed deploy, the fingerprints in the state are not those of the live version.
-  const named =
-    spec && !isInState(task, spec)
-      ? comparison
-      : withVariableNames(task, comparison, { hasTexts: spec !== undefined });
+  const named = spec && !isInState(task, spec) ? comparison : withNames(task, comparison, spec !== undefined);
   return withPull(task, { ...named, replicas }, tasks);
 }
 
 /** Compares with what the state has. That knows nothing of rollbacks. */
 export function withState(task: Task, tasks: Tasks): Comparison {
-  return withPull(task, withVariableNames(task, withRecorded(task, tasks)), tasks);
+  return withPull(task, withNames(task, withRecorded(task, tasks), false), tasks);
+}
+
+function withNames(task: Task, comparison: Comparison, hasTexts: boolean): Comparison {
+  if (comparison.differs !== "yes") return comparison;
+  return { ...comparison, reasons: withVariableNames(task, comparison.reasons, { hasTexts }) };
 }
 
 /** Adds the new digest of a task's tag, if it gets one. */

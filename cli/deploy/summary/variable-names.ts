@@ -2,7 +2,6 @@
 import { parsed } from "../../../lib/contracts/attempt";
 import { FINGERPRINTS_KEY, FINGERPRINTS_TRIGGER } from "../../../lib/contracts/spec-record";
 import { recordedSpecs, triggersOf } from "./changes";
-import type { Comparison } from "./comparison";
 import { HIDDEN_TEXTS, SECRET_VALUES, secretName } from "./settings";
 import type { Job } from "./tasks";
 
@@ -15,15 +14,14 @@ type Prints = Readonly<Record<string, string | undefined>>;
  */
 export function withVariableNames(
   { old, resource, version = resource }: Job,
-  comparison: Comparison,
+  reasons: readonly string[],
   { hasTexts = false } = {},
-): Comparison {
+): readonly string[] {
   const [before, after] = [old && triggersOf(old)[0], triggersOf(version)[1]].map((triggers) =>
     parsed<Prints>(triggers?.[FINGERPRINTS_TRIGGER]),
   );
-  if (comparison.differs !== "yes") return comparison;
   if (before === undefined || after === undefined || before[FINGERPRINTS_KEY] !== after[FINGERPRINTS_KEY])
-    return comparison;
+    return reasons;
   const changed = Object.keys(after).filter(
     (key) => before[key] !== undefined && before[key] !== after[key] && !key.startsWith("routing."),
   );
@@ -38,6 +36,6 @@ export function withVariableNames(
     texts.length > 0 && `changes ${HIDDEN_TEXTS}`,
     hasAllSecrets && `changes ${SECRET_VALUES}`,
   ];
-  const others = comparison.reasons.filter((reason) => !replaced.includes(reason));
-  return { ...comparison, reasons: [...others, ...[...texts, ...secrets].map((name) => `changes ${name}`)] };
+  const others = reasons.filter((reason) => !replaced.includes(reason));
+  return [...others, ...[...texts, ...secrets].map((name) => `changes ${name}`)];
 }

@@ -77,7 +77,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   /** Stops them when they leave the program. */
   public readonly teardown: Teardown;
   /** Records their deploys, and refuses older commits. */
-  public readonly release: Release;
+  public readonly release: Release = new Release(this, () => this.props.options.forget ?? false);
   /** The launcher's files on the masters. */
   public readonly files: LauncherFiles;
   /** The builds for which the tasks of each application wait. */
@@ -104,7 +104,6 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.masterRoleArn = props.masterRoleArn;
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
-    this.release = new Release(this, forget);
     this.teardown = new Teardown(this, "Teardown", {
       ...props,
       launcherRoot: this.root,

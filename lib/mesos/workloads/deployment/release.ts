@@ -30,7 +30,7 @@ export class Release {
   /** @param forget whether the machines are gone for good */
   constructor(
     private readonly launcher: Construct & LauncherAccess,
-    private readonly forget: boolean,
+    private readonly forget: () => boolean,
   ) {}
 
   /** @param folder of its image or its Compose file; by default that of the project */
@@ -52,7 +52,7 @@ export class Release {
   }
 
   private createResource(): TerraformData {
-    const { launcher, forget } = this;
+    const { launcher } = this;
     const { hosts, ssh, root } = launcher;
     const stack = TerraformStack.of(launcher);
     const others = () =>
@@ -60,7 +60,10 @@ export class Release {
     const addresses = () => others().map(([address]) => address);
     const access = storedAccess(launcher, ssh);
     const resource = onDestroy(launcher, "Release", {
-      ...{ hosts, ssh, root, forget },
+      hosts,
+      ssh,
+      root,
+      forget: this.forget(),
       // `replace_triggered_by` misses resources that come or go.
       triggersReplace: {
         resources: Lazy.stringValue({ produce: () => sha256(addresses().join()).slice(0, 16) }),
