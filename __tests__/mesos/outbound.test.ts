@@ -82,7 +82,7 @@ describe("outbound", () => {
     const none = stackWith(() => undefined);
     const others = (stack: TerraformStack) =>
       allResources(stack)
-        .filter(({ id }) => !id.includes("_Outbound_"))
+        .filter(({ id }) => !/_Outbound_|_Release_/.test(id))
         .map(({ id, block }) => [id, { ...block, depends_on: undefined }]);
     const waiting = allResources(all).filter(({ block }) => /_Outbound_/.test(String(block.depends_on)));
 

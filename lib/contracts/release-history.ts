@@ -1,6 +1,7 @@
 /** Reads and merges histories. Each master keeps its own, and may lack releases, so masters and commands need the same rules. */
 import type { History, LiveTask, Release } from "./release-format";
 
+/** The history of a new master. */
 export const NO_HISTORY: History = { base: [], releases: [], ancestries: [] };
 
 /** Whether a release gives tasks another version. The others only act on what runs. */

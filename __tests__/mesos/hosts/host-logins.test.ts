@@ -50,6 +50,7 @@ describe("hosts with names and logins of their own", () => {
       "null_resource.Mesos_192168112_Address",
       "null_resource.Mesos_Master1_Address",
       "null_resource.Mesos_Peers_192168112",
+      "terraform_data.Mesos_Launcher_Release",
     ]);
     expect(JSON.stringify(moved)).toContain("follow-move 192.168.1.12 home 10.40.1.12");
     expect(JSON.stringify(moved)).toContain(

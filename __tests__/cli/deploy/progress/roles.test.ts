@@ -12,7 +12,8 @@ function stepsIn(template: Template): Record<string, string[]> {
     const keys = typeof args.for_each === "object" ? Object.keys(args.for_each as object) : undefined;
     for (const one of keys?.map((key) => `${address}["${key}"]`) ?? [address]) {
       const role = roles.of(one);
-      if (role === undefined) continue;
+      // The record of the release has no line of progress.
+      if (role === undefined || one.includes("_Release_")) continue;
       steps[role.name] = [
         ...new Set([...(steps[role.name] ?? []), String(role.create ?? role.delete)]),
       ].sort();
