@@ -1,8 +1,12 @@
+import { join } from "node:path";
+
 import type { LiveTask, Release } from "../../lib/contracts/release-format";
 
 /** The clones are inside the project, because a rehearsal keeps all states there. */
 const as = (name: string): string =>
   `cd .releases/${name} && export CDKTF_MESOS_PERSON=${name}@example.com GIT_AUTHOR_NAME=${name} GIT_COMMITTER_NAME=${name} EMAIL=${name}@example.com`;
+
+const GITIGNORE = join(__dirname, "../../cli/new-project/template/common/gitignore");
 
 const DEPLOY = "npx cdktf-mesos deploy --auto-approve";
 
@@ -29,7 +33,7 @@ export function describeReleases(run: (...commands: string[]) => Promise<string>
       run(
         "mkdir -p .releases/first",
         "cp -P main.ts *.json node_modules .releases/first",
-        `(${as("first")} && git init -q && printf '%s\\n' cdktf.out '*.tfstate*' '.cluster-secrets' >.gitignore && git add . && git commit -qm start)`,
+        `(${as("first")} && git init -q && cp ${GITIGNORE} .gitignore && git add . && git commit -qm start)`,
       ),
     );
     afterAll(() => run("rm -r .releases", DEPLOY));
@@ -75,7 +79,7 @@ export function describeReleases(run: (...commands: string[]) => Promise<string>
         "npx cdktf-mesos status",
       );
 
-      expect(output).toContain("changes environment.COLOR");
+      expect(output).toMatch(/restart +web +environment\.COLOR/);
       expect((await json<Release[]>("releases")).slice(-2)).toMatchObject([
         red,
         { commit: { subject: "blue", isDirty: true }, tasks: [{ name: "web" }] },
@@ -94,7 +98,7 @@ export function describeReleases(run: (...commands: string[]) => Promise<string>
     });
 
     it("let it go back on request, and still know what ran before", async () => {
-      await run(as("second"), `${DEPLOY} --allow-older`, "npx cdktf-mesos restart web");
+      await run(as("second"), `${DEPLOY} web --allow-older`, "npx cdktf-mesos restart web");
       const all = await json<Release[]>("releases");
       const time = new Date(Math.ceil(all.at(-3)?.time ?? 0) * 1000).toISOString().replace(/\.\d+/, "");
 
