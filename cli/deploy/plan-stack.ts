@@ -7,6 +7,7 @@ import { refuseLostData } from "./kept-data";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
+import { plannedCommits } from "./planned-commits";
 import type { PromotionOptions } from "./promotion";
 import { findPulls } from "./pull";
 import { checkPulledDatabases } from "./pulled-databases";
@@ -72,8 +73,10 @@ export class StackPlanner {
     const names = this.choice.services.get(runner.name);
     const named = tasks.all.filter(({ name }) => names?.includes(name) ?? true);
     let included = withAwaited(tasks, named);
-    if (this.options.start === false)
-      return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+    if (this.options.start === false) {
+      const part = await planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+      return { ...part, origin: await plannedCommits(part) };
+    }
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const { promotion } = this.options;
     const pulls = this.options.pull === true || promotion !== undefined;
@@ -95,6 +98,7 @@ export class StackPlanner {
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
       ...last,
+      origin: await plannedCommits(last),
       promoted: await promotion?.choose(
         last,
         included.map(({ name }) => name),

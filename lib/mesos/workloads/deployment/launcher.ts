@@ -25,6 +25,7 @@ import { guardSimulatedCopy } from "./simulated-copy";
 import { TaskPolicies } from "./task-policies";
 import { LauncherFiles } from "./launcher-files";
 import { type LauncherProps, validateLauncherOptions } from "./launcher-props";
+import { Release } from "./release";
 import { Teardown } from "./teardown";
 import type { ClusterLauncher, IMesosCluster } from "../i-mesos-cluster";
 import { RawBlock } from "../../../private/raw-block";
@@ -76,6 +77,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly routes: DeclaredRoutes;
   /** Stops them when they leave the program. */
   public readonly teardown: Teardown;
+  /** Records their deploys, and refuses older commits. */
+  public readonly release: Release = new Release(this, () => this.props.options.forget ?? false);
   /** The launcher's files on the masters. */
   public readonly files: LauncherFiles;
   /** The builds for which the tasks of each application wait. */
@@ -108,6 +111,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       launcherRoot: this.root,
       agents: props.agents.members ?? [],
       hasLastStep: () => this.policies.hasLastStep,
+      release: () => this.release.inputFor(),
       forget,
     });
     this.files = new LauncherFiles(this, props);
