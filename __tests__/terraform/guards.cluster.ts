@@ -153,7 +153,7 @@ describeTerraform("a deployed application", () =>
         .map(({ address }) => address);
       expect(
         touched.filter(
-          (address) => !/^null_resource\.(?:Blog|Platform_Site)_|_Variables-|_Links_/.test(address),
+          (address) => !/^null_resource\.(?:Blog|Platform_Site)_|_Variables-|_Links_|_Release_/.test(address),
         ),
       ).toEqual(["terraform_data.MesosPaths"]);
     });

@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { Construct } from "constructs";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
@@ -9,6 +9,7 @@ import { otherKeyFiles } from "../mesos/ssh/host-logins";
 import { Protection } from "../mesos/workloads/task-properties/protection-options";
 import { applicationNameOf, validateFiles, validateNames, validateProps } from "./application-checks";
 import { addedServices, readApplication, variablesIn } from "./application-files";
+import { environmentFiles } from "./environment-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "../mesos/workloads/images/lookup/image-catalog";
@@ -27,12 +28,15 @@ import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf, type Path } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
 import { type OutlinedService, outlineOf } from "./service-outline";
+import { statsOf } from "../private/file-kind";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
   readonly applicationName: string;
   /** Folder from which messages name files. */
   readonly folder: string;
+  /** Folder of its first file, whose commit a deploy records. */
+  readonly composeFolder: string;
   readonly services: readonly ServiceWithPorts[];
   /** These and the services of other profiles, for the command `run`. */
   readonly outline: readonly OutlinedService[];
@@ -44,6 +48,8 @@ export interface ApplicationPlan {
   readonly variables: ReadonlyMap<string, VariableUse>;
   /** Those that look like secrets, and that its services would get empty. A deploy refuses them. */
   readonly unsetSecrets: readonly string[];
+  /** Name of the file with its variables, for messages. */
+  readonly envFile: string;
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
   /** Takes the values of `.env` and the shell out of a text that is no finding. The path is that of the key that it is about. */
@@ -63,13 +69,15 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
-  validateFiles(scope, { files, envFiles }, absolute);
+  const environment = environmentFiles(scope, folder);
+  const ownEnvFiles = envFiles?.map((file) => environment?.ownFile(file) ?? file);
+  validateFiles(scope, { files, envFiles: ownEnvFiles }, absolute);
   const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string, path?: Path) => found.hidden.hide(text, path);
   const read = readApplication(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added },
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added, environment },
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
@@ -78,26 +86,31 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     services: withJobs(withDefaultNetworks(options, props.routeCidrs), added),
     project: folder,
     catalog,
+    isOfOtherEnvironment: environment?.isOfOther,
     ...fromCluster(props),
   };
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
-  const hasData = services.some(
-    (one) => one.imageVolumes || one.mounts.some(({ kind }) => kind === ComposeMount.VOLUME),
-  );
+  const first = absolute(files[0] ?? ".");
   return {
     applicationName,
     folder,
+    composeFolder: statsOf(first)?.isDirectory() ? first : dirname(first),
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],
-    keepsData: hasData || membersOf(find(read?.tree, "volumes")).size > 0,
+    keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
+    envFile: environment?.ownFile(".env") ?? ".env",
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+function hasData({ imageVolumes, mounts }: PlannedService): boolean {
+  return Boolean(imageVolumes) || mounts.some(({ kind }) => kind === ComposeMount.VOLUME);
 }
 
 function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApplicationProps): void {

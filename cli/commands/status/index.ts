@@ -2,12 +2,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { environmentRemarks } from "../../../client/cluster/environment-scope";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/cluster/jobs";
 import { askAny } from "../../../client/cluster/launcher";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
 import { namesByAddress, shownNames, withAgentNames } from "../../../client/cluster/nodes";
-import { askReplicas, type ReplicaStatus, isHealthy } from "../../../client/cluster/replicas";
+import {
+  askAllReplicas,
+  askReplicas,
+  inScope,
+  type ReplicaStatus,
+  isHealthy,
+} from "../../../client/cluster/replicas";
 import { type PortState, portStates, portTable } from "../../../client/cluster/published-ports";
 import {
   askRouters,
@@ -57,6 +64,8 @@ and it shows agents by their addresses instead of their names.
 
 --json prints an array with these fields for each replica:
   task, service, application, image, restarts
+  release          what has brought its version: time, action, person, commit
+                   and project, as in releases --json
   unit             active, inactive (stopped) or failed (Mesos refuses it)
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
@@ -135,7 +144,8 @@ function addressLegend(cluster: DeployedCluster): string {
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const replicas = await askReplicas(cluster);
+  const all = await askAllReplicas(cluster);
+  const replicas = inScope(cluster, all);
   const [volumes, faults, routers, { jobs }, machines, reboots] = await Promise.all([
     askVolumes(cluster),
     storageFaults(cluster, replicas),
@@ -159,6 +169,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     ...jobRemarks(jobs),
     ...reboots,
     ...outdatedLines(cluster),
+    ...environmentRemarks(cluster, all),
   ];
   return {
     lines: json

@@ -1,5 +1,5 @@
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
-import { askImages } from "../../../client/cluster/image-versions";
+import { askDigests, askImages } from "../../../client/cluster/image-versions";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Change, triggersOf } from "./changes";
@@ -8,12 +8,18 @@ import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
 /** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/mesos/workloads/deployment/folder-images.ts`. */
-export function imageItems(changes: readonly Change[], known: readonly string[] = []): Summary["images"] {
+export function imageItems(
+  changes: readonly Change[],
+  known: readonly string[] = [],
+  promoted?: ReadonlyMap<string, string>,
+): Summary["images"] {
   return changes.flatMap((change) => {
     const { action, address, cluster } = change;
     if (action !== "create" && action !== "replace") return [];
     if (change.metadata.image === undefined) return [];
     const item = { name: change.name.split("/").at(-2) ?? change.name, cluster, addresses: [address] };
+    const origin = promoted?.get(address);
+    if (origin !== undefined) return { ...item, action: "promote", detail: origin };
     const changed = changedTriggers(change);
     const isNew = action === "create" || changed.includes("image") || change.isTainted;
     if (isNew && !known.includes(`${cluster} ${triggersOf(change)[1].image}`))
@@ -30,8 +36,14 @@ export async function askKnownImages(planned: PlannedStack, changes: readonly Ch
   const answers = clustersToAsk(planned)
     .filter(({ name }) => built.some(({ cluster }) => cluster === name))
     .map(async (output) => {
-      const images = await withKeyAgents(clusterOf(output, planned.folder)).then(askImages);
-      return images.flatMap(({ versions }) => versions.map(({ image }) => `${output.name} ${image}`));
+      const cluster = await withKeyAgents(clusterOf(output, planned.folder));
+      const [images, digests] = await Promise.all([askImages(cluster), askDigests(cluster)]);
+      // The masters also take a version that they have under another name.
+      const stored = changes.filter(({ metadata }) => digests.has(metadata.image?.build?.tag ?? ""));
+      return [
+        ...images.flatMap(({ versions }) => versions.map(({ image }) => image)),
+        ...stored.map((change) => triggersOf(change)[1].image),
+      ].map((image) => `${output.name} ${image}`);
     });
   return (await Promise.all(answers.map((answer) => answer.catch(() => [])))).flat();
 }

@@ -1,6 +1,7 @@
 import type { Pin } from "../../../client/cluster/pins";
 import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import type { PlannedCommits } from "../planned-commits";
 import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
@@ -32,6 +33,10 @@ export interface DeployPlan
   extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
+  /** With `--from`: where the images come from, by the addresses of their resources. */
+  readonly promoted?: ReadonlyMap<string, string>;
+  /** From `plannedCommits`. */
+  readonly origin?: PlannedCommits;
   /** From `askKnownImages`. */
   readonly knownImages?: readonly string[];
   /** The services to restart once it is applied. */
@@ -45,7 +50,17 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, pulls, pending, access, notes: known = [], knownImages }: DeployPlan,
+  {
+    plan = {},
+    template,
+    pulls,
+    promoted,
+    pending,
+    access,
+    notes: known = [],
+    knownImages,
+    origin,
+  }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
@@ -65,7 +80,7 @@ export function summarize(
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
     access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
-    images: imageItems(changes, knownImages),
+    images: imageItems(changes, knownImages, promoted),
     uploads,
     data: [...storedData(changes, volumes), ...abandonedFolders(whole), ...containerData(services, machines)],
   };
@@ -87,6 +102,7 @@ export function summarize(
       ...majorityWarnings(machines),
       ...databaseWarnings(whole),
       ...(pending?.length ? [] : warnings),
+      ...(origin?.warnings ?? []),
     ],
     notes: [...answers]
       .flatMap(([cluster, answer]) =>
@@ -94,6 +110,7 @@ export function summarize(
       )
       .concat(notes, known),
     ...(openings.length > 0 && { openings }),
+    ...(origin && { commits: origin.commits }),
     ...(pulls && { pulls }),
     ...(pending && { pending }),
   };
