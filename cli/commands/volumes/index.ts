@@ -2,6 +2,8 @@ import { basename } from "node:path";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { isInScope } from "../../../client/cluster/environment-scope";
+import { recordChange } from "../../../client/cluster/releases/record";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { printable, textTable } from "../../../client/terminal/text";
 import { sizeText } from "../../../lib/contracts/upload-format";
@@ -36,7 +38,7 @@ export const command: Command = new Command("volumes")
   .argument("[name...]", "names from the list; a volume is listed with its parts (default: all)")
   .option("--json", "print JSON, for programs")
   .addOption(new Option("--delete", "delete the named data, after asking").conflicts("json"))
-  .option("--all", "with --delete: all data that is unused")
+  .option("--all", "with --delete: all unused data of this environment")
   .option("--auto-approve", "do not ask")
   .addHelpText("after", HELP)
   .action(volumes);
@@ -62,7 +64,7 @@ async function remove(
   names: readonly string[],
   options: Options,
 ): Promise<void> {
-  const chosen = toDelete(inventory, names);
+  const chosen = toDelete(inventory, names, deployed);
   if (chosen.length === 0) return print("no data is unused");
   tableOf(chosen).forEach(print);
   await confirm(
@@ -73,17 +75,28 @@ async function remove(
   for (const one of chosen) {
     await deleteData(deployed, one, inventory.data);
     print(`deleted ${printable(one.name)} on ${one.agent}`);
+    await recordChange(deployed, { action: "volumes", detail: `--delete ${printable(one.name)}` });
   }
 }
 
 /**
- * The unused data with these names, or else all that is unused.
+ * The unused data with these names, or else all that is unused in the command's environment.
  *
- * @throws Error if one of the names has none, or the inventory is incomplete
+ * @throws Error if one of the names has none or belongs to another environment, or the inventory is incomplete
  */
-export function toDelete({ data, problems }: Inventory, names: readonly string[]): Judged[] {
+export function toDelete(
+  { data, problems }: Inventory,
+  names: readonly string[],
+  deployed: Pick<DeployedCluster, "scope"> = {},
+): Judged[] {
   if (problems.length > 0) throw new Error([...problems.map(printable), "nothing was deleted"].join("\n"));
-  const chosen = names.length === 0 ? data : named(data, names, ({ name }) => [name]);
+  const isOwn = ({ home }: Judged) => isInScope(deployed, basename(home));
+  const chosen = names.length === 0 ? data.filter(isOwn) : named(data, names, ({ name }) => [name]);
+  const foreign = chosen.find((one) => !isOwn(one));
+  if (foreign !== undefined)
+    throw new Error(
+      `${printable(foreign.name)} belongs to another environment; choose that with --stack. Nothing was deleted`,
+    );
   const kept = chosen.find(
     ({ name }) => names.includes(name) && !chosen.some((one) => one.name === name && one.isUnused),
   );

@@ -254,6 +254,16 @@ it("keeps a removed volume that a deploy takes over after the question", async (
   );
 });
 
+it("deletes only the data of the command's environment", async () => {
+  write("shop/filled", "staging-shop/filled");
+  const inventory = await takeInventory(cluster);
+  const deletedIn = (chosen: string, ...names: string[]) =>
+    toDelete(inventory, names, { scope: { names: ["staging"], chosen } }).map(({ name }) => name);
+
+  expect([deletedIn("production"), deletedIn("staging")]).toEqual([["shop"], ["staging-shop"]]);
+  expect(() => deletedIn("staging", "shop")).toThrow("another environment");
+});
+
 it("deletes a link, and not its target", async () => {
   deployBlog();
   fs.symlinkSync(at("blog/data/volumes"), at("blog/data/services"));
