@@ -146,7 +146,7 @@ describe("the cycle of a deployment", () => {
     // the checks of the key, one of the stack and one of the cluster; what removes the router of each machine learns the path
     expect(plans(output)).toEqual([
       `2 to add, ${3 + SHOP_VOLUMES.length + 4} to change, 2 to destroy`,
-      `2 to add, ${ROUTED_SHOP.length + 1} to change, 2 to destroy`,
+      `2 to add, ${ROUTED_SHOP.length + 2} to change, 2 to destroy`,
     ]);
     expect(sshConnections(project.account)).toEqual(before.connections);
     expect(await runningTasks(project.account)).toEqual(before.tasks);
@@ -158,8 +158,8 @@ describe("the cycle of a deployment", () => {
     const { code, output } = await deploy();
 
     expect(code).toBe(0);
-    // with the checks of the key, which lies where it was before
-    expect(plans(output).at(-1)).toBe(`3 to add, ${ROUTED_SHOP.length + 1} to change, 3 to destroy`);
+    // with the release, and the checks of the key, which lies where it was before
+    expect(plans(output).at(-1)).toBe(`4 to add, ${ROUTED_SHOP.length + 1} to change, 4 to destroy`);
     const { "payment-1": payment, ...others } = await runningTasks(project.account);
     const { "payment-1": old, ...same } = before;
     expect(others).toEqual(same);
@@ -173,8 +173,8 @@ describe("the cycle of a deployment", () => {
 
     expect(code).toBe(0);
     // the launcher's files list the service, as its definition is amended, its links close, and the record of data drops it,
-    // which replaces its three guards
-    expect(plans(output).at(-1)).toBe("5 to add, 1 to change, 7 to destroy");
+    // which replaces its three guards and the release
+    expect(plans(output).at(-1)).toBe("6 to add, 1 to change, 8 to destroy");
     expect(gone).toBeDefined();
     expect(await runningTasks(project.account)).toEqual(others);
   });

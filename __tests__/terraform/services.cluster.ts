@@ -108,10 +108,10 @@ describeTerraform("services", () => {
 
     const { code, output } = await declare({ ...KEPT, web: { version: "2" } }).apply();
 
-    // Three services, and the launcher of each master, whose amendments have lost a line.
+    // Three services, and the launcher of each master, whose amendments have lost a line, and the release.
     expect({ code, output }).toMatchObject({
       code: 0,
-      output: expect.stringContaining("6 added, 0 changed, 8 destroyed"),
+      output: expect.stringContaining("7 added, 0 changed, 8 destroyed"),
     });
     expect(await pid("keep")).toBe(before.keep);
     expect(await pid("web")).not.toBe(before.web);
@@ -214,7 +214,7 @@ describeTerraform("services", () => {
 
       expect({ code, output }).toMatchObject({
         code: 0,
-        output: expect.stringContaining("1 added, 5 changed, 1 destroyed"),
+        output: expect.stringContaining("1 added, 6 changed, 1 destroyed"),
       });
       expect(output.match(/\S+: Provisioning with '[\w-]+'/g)).toEqual([
         expect.stringMatching(/^terraform_data\.Cluster_PrivateKey_\w+: Provisioning with 'local-exec'$/),

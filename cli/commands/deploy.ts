@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import { APPLY_HELP, applying, planCommand, STACK_HELP } from "../command-line/deploy-options";
+import { ALLOW_OLDER_VARIABLE } from "../../lib/contracts/release-format";
 import { COMMAND } from "../../client/terminal/print";
 
 const HELP = `
@@ -12,6 +13,7 @@ Examples:
   $ npx ${COMMAND} deploy
   $ npx ${COMMAND} deploy web
   $ npx ${COMMAND} deploy staging
+  $ npx ${COMMAND} deploy production --from staging
   $ npx ${COMMAND} deploy --pull
   $ npx ${COMMAND} deploy --repair
   $ npx ${COMMAND} deploy --no-start
@@ -22,8 +24,17 @@ export const command: Command = planCommand("deploy")
   .option("--auto-approve", "do not ask; needed without a terminal")
   .option("--skip-url-check", "do not request the URLs afterwards; the same as CDKTF_MESOS_URL_CHECK=off")
   .addOption(
-    new Option("--no-start", "install services and jobs, but start none").conflicts(["pull", "repair"]),
+    new Option("--no-start", "install services and jobs, but start none").conflicts([
+      "pull",
+      "repair",
+      "from",
+    ]),
   )
+  .option(
+    "--allow-older",
+    `deploy a commit that is older than the live one; the same as ${ALLOW_OLDER_VARIABLE}=true`,
+  )
+  .on("option:allow-older", () => (process.env[ALLOW_OLDER_VARIABLE] = "true"))
   .addOption(new Option("--for-run").hideHelp())
   .addHelpText("after", HELP)
   .action(applying(() => (require("../deploy/deploy") as typeof import("../deploy/deploy")).deploy));

@@ -7,6 +7,8 @@ import { refuseLostData } from "./kept-data";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
+import { plannedCommits } from "./planned-commits";
+import type { PromotionOptions } from "./promotion";
 import { findPulls } from "./pull";
 import { checkPulledDatabases } from "./pulled-databases";
 import type { Session } from "./session";
@@ -18,7 +20,7 @@ import { UnfinishedMoves } from "./unfinished-moves";
 import { refuseRenamedCluster } from "../migration/renamed-cluster";
 
 /** Options of `deploy` and `diff` that add to a plan. */
-export interface PlanOptions {
+export interface PlanOptions extends PromotionOptions {
   /** Whether tags get the digests that they have in their registries now. */
   readonly pull?: boolean;
   /** Whether everything is installed again, as with a new value of `repair`. */
@@ -71,10 +73,14 @@ export class StackPlanner {
     const names = this.choice.services.get(runner.name);
     const named = tasks.all.filter(({ name }) => names?.includes(name) ?? true);
     let included = withAwaited(tasks, named);
-    if (this.options.start === false)
-      return planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+    if (this.options.start === false) {
+      const part = await planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+      return { ...part, origin: await plannedCommits(part) };
+    }
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
-    const pulled = this.options.pull ? await findPulls(session, planned, tasks, named, awaited) : [];
+    const { promotion } = this.options;
+    const pulls = this.options.pull === true || promotion !== undefined;
+    const pulled = pulls ? await findPulls(session, planned, tasks, named, awaited, promotion) : [];
     const ofDatabases = checkPulledDatabases(changes, pulled);
     included = withAwaited(tasks, [...included, ...pulled.flatMap((one) => one.jobs)]);
     const added = [
@@ -92,8 +98,14 @@ export class StackPlanner {
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
       ...last,
-      pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
-      followers: pulled.map((one) => one.followers),
+      origin: await plannedCommits(last),
+      promoted: await promotion?.choose(
+        last,
+        included.map(({ name }) => name),
+        session.stop.signal,
+      ),
+      pulls: pulls ? pulled.flatMap((one) => one.pulls) : undefined,
+      followers: pulled.flatMap((one) => one.followers ?? []),
       knownImages: await askKnownImages(planned, changes),
       pins: pulled.flatMap((one) => one.pins),
       notes: [last, ...pulled].flatMap((one) => one.notes ?? []).concat(ofDatabases),

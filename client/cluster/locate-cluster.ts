@@ -2,13 +2,16 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { synthesizeOnce, wasEdited, whyUnusable } from "../stacks/current-stacks";
-import { stackFolder } from "../stacks/stack-files";
+import { environmentOfShell } from "../stacks/environments";
+import { hasStack, projectEnvironments, stackFolder, stackNamed } from "../stacks/stack-files";
 import { progress } from "../terminal/print";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { isProject } from "../stacks/cdktf-json";
 import { clusterOf, type DeployedCluster, findCluster } from "./deployed-cluster";
-import { chooseCluster, hasCluster, type StackOutputs } from "./outputs/cluster-outputs";
+import { scopeOn } from "./environment-scope";
+import { chooseCluster, hasCluster, ownOutputs, type StackOutputs } from "./outputs/cluster-outputs";
 import { defaultStack } from "./outputs/default-stack";
+import { isEnvironment } from "../../lib/contracts/environment-format";
 import { readJson } from "../../lib/contracts/text-file";
 
 /** The options `--stack` and `--cluster`. */
@@ -22,10 +25,13 @@ export interface ClusterChoice {
  *
  * @throws Error if a synth is needed and fails, and the project's folder has no state either
  */
-export function locateStack(project: string, { stack, cluster }: ClusterChoice): string {
+export function locateStack(project: string, choice: ClusterChoice): string {
+  const { stack = environmentOfShell(), cluster } = choice;
   repairStacks(project);
-  if (stack !== undefined) return stack;
-  const states = whyUnusable(project) === undefined ? [] : [...outputsInStateFiles(project).keys()];
+  if (stack !== undefined) return namedStack(project, stack);
+  const states = [...(whyUnusable(project) === undefined ? [] : outputsInStateFiles(project))].flatMap(
+    ([name, outputs]) => (ownOutputs(outputs).some(({ environment }) => environment) ? [] : name),
+  );
   if (states.length <= 1) return states[0] ?? defaultStack(project, cluster);
   if (cluster === undefined && states.includes("mesos")) return "mesos";
   throw new Error(
@@ -33,9 +39,19 @@ export function locateStack(project: string, { stack, cluster }: ClusterChoice):
   );
 }
 
+/** A synth writes the stack of an environment only if a command names it. */
+function namedStack(project: string, name: string): string {
+  const { names = [] } = projectEnvironments(project) ?? {};
+  if (isEnvironment(names, name) && !hasStack(stackFolder(project, name)))
+    synthesizeOnce(project, {}, `this folder has no stack of the environment ${name} yet`);
+  return stackNamed(project, name);
+}
+
 /** @throws Error with the fix, if the cluster is not deployed or its state cannot be read */
 export function locateCluster(project: string, choice: ClusterChoice): DeployedCluster {
-  return withCurrentStacks(project, () => readCluster(project, choice));
+  const found = withCurrentStacks(project, () => readCluster(project, choice));
+  const scope = found.scope ?? scopeOn(found.name, projectEnvironments(project));
+  return scope === undefined ? found : { ...found, scope };
 }
 
 /** Looks something up in the stacks. If that fails and the program has changed, it tries again after a synth. */

@@ -262,6 +262,16 @@ it("divides a volume that nothing mounts any more only if it is of a Compose app
   expect(await unused()).toEqual(["blog/volumes/old"]);
 });
 
+it("deletes only the data of the command's environment", async () => {
+  write("shop/filled", "staging-shop/filled");
+  const inventory = await takeInventory(cluster);
+  const deletedIn = (chosen: string, ...names: string[]) =>
+    toDelete(inventory, names, { scope: { names: ["staging"], chosen } }).map(({ name }) => name);
+
+  expect([deletedIn("production"), deletedIn("staging")]).toEqual([["shop"], ["staging-shop"]]);
+  expect(() => deletedIn("staging", "shop")).toThrow("another environment");
+});
+
 it("deletes a link, and not its target", async () => {
   deployBlog();
   fs.symlinkSync(at("blog/data/volumes"), at("blog/data/services"));

@@ -8,6 +8,7 @@ import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { outputFormat } from "./format-gate";
 import { type SharedCluster, sharedOutput } from "./shared-cluster";
 import { addInternalOutput, outputListing } from "../../../private/internal-output";
+import { guestOn } from "../../../private/environments";
 import { RawBlock } from "../../../private/raw-block";
 import { deployedHashOf } from "../../../private/construct-paths";
 
@@ -38,7 +39,10 @@ export interface ClusterOutputProps {
  * It has only settings, addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral.
  */
 export class ClusterOutput extends Construct {
-  private readonly name: string;
+  /** Name of the output. */
+  public readonly name: string;
+  /** Gives its value as it is now, with tokens. */
+  public readonly value: () => OutputValue;
   private readonly urls: string[] = [];
   private internalUrls?: string[];
 
@@ -46,7 +50,7 @@ export class ClusterOutput extends Construct {
     super(scope, id);
     const { cluster, clusterName, ssh, masters, agents = [], outdated = [] } = props;
     const format = Token.asNumber(outputFormat(this));
-    const produce = (): OutputValue => ({
+    this.value = () => ({
       name: clusterName,
       path: terraformLiteral(cluster.node.path),
       ssh_user: ssh.user,
@@ -56,6 +60,7 @@ export class ClusterOutput extends Construct {
       masters: masters.map(machineOutput),
       agents: agents.map(machineOutput),
       node_addresses: props.addresses?.(),
+      environment: guestOn(cluster),
       outdated,
       format,
       reboot_hours: props.rebootHours,
@@ -65,7 +70,7 @@ export class ClusterOutput extends Construct {
       ...props.borrowed,
     });
     this.name = clusterOutputName(clusterName, deployedHashOf(cluster));
-    addInternalOutput(this, this.name, "Addresses of the cluster, for the command cdktf-mesos", produce);
+    addInternalOutput(this, this.name, "Addresses of the cluster, for the command cdktf-mesos", this.value);
     new RawBlock(this, "Unlisted", () => withoutCrossStackOutputs(TerraformStack.of(this)));
   }
 

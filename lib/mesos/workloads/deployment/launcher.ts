@@ -2,6 +2,7 @@ import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ClusterSummary } from "../../../contracts/summary-format";
+import { noteCreatedCluster } from "../../../private/environments";
 import { provideNullProvider } from "../../../private/null-provider";
 import { AgentCheck } from "./agent-check";
 import { Amendments } from "../task-definitions/amendments";
@@ -24,6 +25,7 @@ import { guardSimulatedCopy } from "./simulated-copy";
 import { TaskPolicies } from "./task-policies";
 import { LauncherFiles } from "./launcher-files";
 import { type LauncherProps, validateLauncherOptions } from "./launcher-props";
+import { Release } from "./release";
 import { Teardown } from "./teardown";
 import type { ClusterLauncher, IMesosCluster } from "../i-mesos-cluster";
 import { RawBlock } from "../../../private/raw-block";
@@ -75,6 +77,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly routes: DeclaredRoutes;
   /** Stops them when they leave the program. */
   public readonly teardown: Teardown;
+  /** Records their deploys, and refuses older commits. */
+  public readonly release: Release = new Release(this, () => this.props.options.forget ?? false);
   /** The launcher's files on the masters. */
   public readonly files: LauncherFiles;
   /** The builds for which the tasks of each application wait. */
@@ -87,6 +91,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   ) {
     super(scope, id);
     guardSimulatedCopy(this);
+    if (props.machines !== undefined) noteCreatedCluster(scope, props.clusterName);
     const { options, isPlainMesos = false } = props;
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = options;
     validateLauncherOptions(this, options);
@@ -106,6 +111,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       launcherRoot: this.root,
       agents: props.agents.members ?? [],
       hasLastStep: () => this.policies.hasLastStep,
+      release: () => this.release.inputFor(),
       forget,
     });
     this.files = new LauncherFiles(this, props);
