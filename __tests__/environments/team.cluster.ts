@@ -147,6 +147,8 @@ describeTerraform("a team with production on one laptop, and staging and preview
     expect((await running("runner", "staging"))?.digest).toBe(
       (await running("laptop", "production"))?.digest ?? "unknown",
     );
+    expect(await type("laptop", "releases --json")).not.toContain("staging");
+    expect(await type("runner", "releases --json --stack staging")).toContain("staging-blog-web");
     expect((await kept.shell("ls -A .runner")).output).not.toMatch(/terraform\.blog|cluster-secrets/);
     await type("runner", `exec --stack staging web -- sh -c 'test "$KEY" = canary-key-of-staging'`);
     expect(

@@ -6,6 +6,7 @@ import {
   isPreview,
   PRODUCTION,
 } from "../../lib/contracts/environment-format";
+import type { History } from "../../lib/contracts/release-format";
 
 /** The environment of a command, and all others of its program. */
 export type EnvironmentScope = Pick<EnvironmentsRecord, "names" | "chosen">;
@@ -33,6 +34,17 @@ export function isInScope({ scope }: { readonly scope?: EnvironmentScope }, name
 export function declaredName({ scope }: { readonly scope?: EnvironmentScope }, name: string): string {
   const environment = environmentOf(scope?.names ?? [], name);
   return environment === PRODUCTION ? name : name.slice(environment.length + 1);
+}
+
+/** The part of the masters' history that is about the command's environment. A change of no task and no stack counts as production's. */
+export function historyInScope(cluster: { readonly scope?: EnvironmentScope }, history: History): History {
+  return {
+    ...history,
+    base: history.base.filter(({ name }) => isInScope(cluster, name)),
+    releases: history.releases.filter(({ tasks, stack = "" }) =>
+      tasks.length === 0 ? isInScope(cluster, stack) : tasks.some(({ name }) => isInScope(cluster, name)),
+    ),
+  };
 }
 
 /** For production, a line that names the environments of the other services. */

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { removedStacks } from "../../../cli/deploy/removed-stacks";
-import { guestScope, isInScope, scopeOn } from "../../../client/cluster/environment-scope";
+import { guestScope, historyInScope, isInScope, scopeOn } from "../../../client/cluster/environment-scope";
 import { requireOwnMachines } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { hasOtherManifest } from "../../../client/stacks/current-stacks";
@@ -10,6 +10,7 @@ import { setOtherStacksAside } from "../../../client/stacks/known-stacks";
 import { readManifest } from "../../../client/stacks/manifest";
 import { stackNamed, stackNames } from "../../../client/stacks/stack-files";
 import { ENVIRONMENTS_FILE, NAMED_VARIABLE } from "../../../lib/contracts/environment-format";
+import type { History } from "../../../lib/contracts/release-format";
 import { writeProject } from "../../compose/projects";
 
 const NAMES = ["staging", "pr-*"];
@@ -94,6 +95,19 @@ describe("the scope of a command", () => {
       ["staging-web"],
       ["pr-1-web"],
     ]);
+  });
+
+  it("has only its releases, also those that changed no task", () => {
+    const releases = [
+      { id: "1", stack: "blog", tasks: [{ name: "web" }] },
+      { id: "2", tasks: [{ name: "staging-web" }] },
+      { id: "3", stack: "staging", tasks: [] },
+    ];
+    const history = { base: [], releases, ancestries: [] } as unknown as History;
+    const ids = (scope: DeployedCluster["scope"]) =>
+      historyInScope({ scope }, history).releases.map(({ id }) => id);
+
+    expect([record, guestScope("staging")].map(ids)).toEqual([["1"], ["2", "3"]]);
   });
 
   it("has all on a cluster of its own, and for a change of machines", () => {

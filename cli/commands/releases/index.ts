@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { historyInScope } from "../../../client/cluster/environment-scope";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { serviceNames } from "../../../client/cluster/service-names";
 import { localTime } from "../../../client/terminal/past-time";
@@ -79,7 +80,7 @@ async function askHistory(deployed: DeployedCluster): Promise<History> {
   if (failures.length === answers.length)
     throw new Error(`no master could be queried: ${failures.join("; ")}`);
   failures.forEach((failure) => warn(failure));
-  return mergedHistory(answers.flatMap(({ result }) => result ?? []));
+  return historyInScope(deployed, mergedHistory(answers.flatMap(({ result }) => result ?? [])));
 }
 
 /** The history also has services that were removed. @throws Error if a name is unknown */
