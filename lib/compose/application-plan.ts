@@ -70,8 +70,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
   const environment = environmentFiles(scope, folder);
-  const ownEnvFiles = envFiles?.map((file) => environment?.ownFile(file) ?? file);
-  validateFiles(scope, { files, envFiles: ownEnvFiles }, absolute);
+  validateFiles(scope, { files, envFiles: envFiles?.map(environment?.ownFile ?? String) }, absolute);
   const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
   found.hidden.allow(applicationName);
