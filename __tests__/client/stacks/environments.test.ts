@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { ofEnvironment } from "../../../cli/commands/volumes";
 import { removedStacks } from "../../../cli/deploy/removed-stacks";
 import { guestScope, historyInScope, isInScope, scopeOn } from "../../../client/cluster/environment-scope";
 import { requireOwnMachines } from "../../../client/cluster/chosen-cluster";
@@ -108,6 +109,19 @@ describe("the scope of a command", () => {
       historyInScope({ scope }, history).releases.map(({ id }) => id);
 
     expect([record, guestScope("staging")].map(ids)).toEqual([["1"], ["2", "3"]]);
+  });
+
+  it("has only its data, while production also sees what others have left", () => {
+    const inventory = { data: [{ home: "/blog/data" }, { home: "/blog/staging-data" }], problems: [] };
+    const homes = (scope: DeployedCluster["scope"]) =>
+      ofEnvironment({ scope }, inventory as unknown as Parameters<typeof ofEnvironment>[1]).data.map(
+        ({ home }) => home,
+      );
+
+    expect([record, guestScope("staging")].map(homes)).toEqual([
+      ["/blog/data", "/blog/staging-data"],
+      ["/blog/staging-data"],
+    ]);
   });
 
   it("has all on a cluster of its own, and for a change of machines", () => {

@@ -1,6 +1,8 @@
 import { basename } from "node:path";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
+import { isInScope } from "../../../client/cluster/environment-scope";
+import { PRODUCTION } from "../../../lib/contracts/environment-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { printable, textTable } from "../../../client/terminal/text";
@@ -49,11 +51,17 @@ async function volumes(names: readonly string[], options: Options): Promise<void
   const deployed = await cluster();
   const inventory = await takeInventory(deployed);
   if (options.delete) return remove(deployed, inventory, names, options);
-  const { data, problems } = inventory;
+  const { data, problems } = ofEnvironment(deployed, inventory);
   problems.map(printable).forEach(warn);
   const listed = names.length === 0 ? data : named(data, names, (one) => [one.name, basename(one.home)]);
   print(options.json ? JSON.stringify(listed.map(jsonOf), null, 2) : listLines(listed).join("\n"));
   if (problems.length > 0) process.exitCode = 1;
+}
+
+/** Another environment sees only its own data. Production sees all, because destroyed environments leave theirs behind. */
+export function ofEnvironment(deployed: Pick<DeployedCluster, "scope">, inventory: Inventory): Inventory {
+  if ((deployed.scope?.chosen ?? PRODUCTION) === PRODUCTION) return inventory;
+  return { ...inventory, data: inventory.data.filter(({ home }) => isInScope(deployed, basename(home))) };
 }
 
 async function remove(
@@ -62,7 +70,7 @@ async function remove(
   names: readonly string[],
   options: Options,
 ): Promise<void> {
-  const chosen = toDelete(inventory, names);
+  const chosen = toDelete(ofEnvironment(deployed, inventory), names);
   if (chosen.length === 0) return print("no data is unused");
   tableOf(chosen).forEach(print);
   await confirm(
