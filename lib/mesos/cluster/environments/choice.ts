@@ -26,7 +26,7 @@ export function validateNames(scope: Construct, names: readonly string[]): strin
     throw invalid(scope, "names", `have 1 to ${MOST_NAMES} entries`, names.length);
   for (const [index, name] of names.entries()) {
     const rule = `be words of at most ${LONGEST_WORD} lower-case letters and digits, like "staging", or patterns like "pr-*"`;
-    if (!NAME.test(name)) throw invalid(scope, "names", rule, name);
+    if (!NAME.test(name)) throw invalid(scope, "names", rule, name, "write such a name in the program");
     if (groupOf(name) === PRODUCTION)
       throw invalid(scope, "names", "leave out production, which every program has", name);
     if (names.slice(0, index).map(groupOf).includes(groupOf(name)))

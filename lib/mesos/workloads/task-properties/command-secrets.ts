@@ -35,8 +35,23 @@ export class CommandSecrets extends Construct {
   public static outputOf(scope: Construct, command: readonly string[]): string {
     validateKind(scope, "command", command, { kind: "texts", isRequired: true });
     validateKnownList(scope, "command", command);
-    if (!command[0] || command.some((word) => hasPlaceholder(word) || word.includes("\0")))
-      throw invalid(scope, "command", "be a program and its arguments, known at synth", command);
+    if (!command[0])
+      throw invalid(
+        scope,
+        "command",
+        "begin with a program",
+        command[0] ?? [],
+        'write it like ["pass", "NAME"]',
+      );
+    const wrong = command.find((word) => hasPlaceholder(word) || word.includes("\0"));
+    if (wrong !== undefined)
+      throw invalid(
+        scope,
+        "command",
+        "have texts that are known at synth, without NUL",
+        wrong,
+        "write them in the program",
+      );
     requireOwnName(scope, "command", command.join(" "), true);
     const stack = TerraformStack.of(scope);
     const { commands } = childOf(stack, "MesosCommandSecrets", (id) => new CommandSecrets(stack, id));
