@@ -1,8 +1,9 @@
 import { basename } from "node:path";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { isInScope } from "../../../client/cluster/environment-scope";
+import { PRODUCTION } from "../../../lib/contracts/environment-format";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { recordChange } from "../../../client/cluster/releases/record";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { printable, textTable } from "../../../client/terminal/text";
@@ -38,7 +39,7 @@ export const command: Command = new Command("volumes")
   .argument("[name...]", "names from the list; a volume is listed with its parts (default: all)")
   .option("--json", "print JSON, for programs")
   .addOption(new Option("--delete", "delete the named data, after asking").conflicts("json"))
-  .option("--all", "with --delete: all unused data of this environment")
+  .option("--all", "with --delete: all data that is unused")
   .option("--auto-approve", "do not ask")
   .addHelpText("after", HELP)
   .action(volumes);
@@ -51,11 +52,17 @@ async function volumes(names: readonly string[], options: Options): Promise<void
   const deployed = await cluster();
   const inventory = await takeInventory(deployed);
   if (options.delete) return remove(deployed, inventory, names, options);
-  const { data, problems } = inventory;
+  const { data, problems } = ofEnvironment(deployed, inventory);
   problems.map(printable).forEach(warn);
   const listed = names.length === 0 ? data : named(data, names, (one) => [one.name, basename(one.home)]);
   print(options.json ? JSON.stringify(listed.map(jsonOf), null, 2) : listLines(listed).join("\n"));
   if (problems.length > 0) process.exitCode = 1;
+}
+
+/** Another environment sees only its own data. Production sees all, because destroyed environments leave theirs behind. */
+export function ofEnvironment(deployed: Pick<DeployedCluster, "scope">, inventory: Inventory): Inventory {
+  if ((deployed.scope?.chosen ?? PRODUCTION) === PRODUCTION) return inventory;
+  return { ...inventory, data: inventory.data.filter(({ home }) => isInScope(deployed, basename(home))) };
 }
 
 async function remove(
@@ -64,7 +71,7 @@ async function remove(
   names: readonly string[],
   options: Options,
 ): Promise<void> {
-  const chosen = toDelete(inventory, names, deployed);
+  const chosen = toDelete(ofEnvironment(deployed, inventory), names);
   if (chosen.length === 0) return print("no data is unused");
   tableOf(chosen).forEach(print);
   await confirm(
@@ -80,23 +87,13 @@ async function remove(
 }
 
 /**
- * The unused data with these names, or else all that is unused in the command's environment.
+ * The unused data with these names, or else all that is unused.
  *
- * @throws Error if one of the names has none or belongs to another environment, or the inventory is incomplete
+ * @throws Error if one of the names has none, or the inventory is incomplete
  */
-export function toDelete(
-  { data, problems }: Inventory,
-  names: readonly string[],
-  deployed: Pick<DeployedCluster, "scope"> = {},
-): Judged[] {
+export function toDelete({ data, problems }: Inventory, names: readonly string[]): Judged[] {
   if (problems.length > 0) throw new Error([...problems.map(printable), "nothing was deleted"].join("\n"));
-  const isOwn = ({ home }: Judged) => isInScope(deployed, basename(home));
-  const chosen = names.length === 0 ? data.filter(isOwn) : named(data, names, ({ name }) => [name]);
-  const foreign = chosen.find((one) => !isOwn(one));
-  if (foreign !== undefined)
-    throw new Error(
-      `${printable(foreign.name)} belongs to another environment; choose that with --stack. Nothing was deleted`,
-    );
+  const chosen = names.length === 0 ? data : named(data, names, ({ name }) => [name]);
   const kept = chosen.find(
     ({ name }) => names.includes(name) && !chosen.some((one) => one.name === name && one.isUnused),
   );

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { listLines, toDelete } from "../../../../cli/commands/volumes";
+import { listLines, ofEnvironment, toDelete } from "../../../../cli/commands/volumes";
 import { deleteData, takeInventory } from "../../../../cli/commands/volumes/ask-cluster";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../../client/cluster/launcher/session";
@@ -262,14 +262,19 @@ it("divides a volume that nothing mounts any more only if it is of a Compose app
   expect(await unused()).toEqual(["blog/volumes/old"]);
 });
 
-it("deletes only the data of the command's environment", async () => {
+it("lets staging delete only its own data", async () => {
   write("shop/filled", "staging-shop/filled");
   const inventory = await takeInventory(cluster);
   const deletedIn = (chosen: string, ...names: string[]) =>
-    toDelete(inventory, names, { scope: { names: ["staging"], chosen } }).map(({ name }) => name);
+    toDelete(ofEnvironment({ scope: { names: ["staging"], chosen } }, inventory), names).map(
+      ({ name }) => name,
+    );
 
-  expect([deletedIn("production"), deletedIn("staging")]).toEqual([["shop"], ["staging-shop"]]);
-  expect(() => deletedIn("staging", "shop")).toThrow("another environment");
+  expect([deletedIn("production"), deletedIn("staging")]).toEqual([
+    ["shop", "staging-shop"],
+    ["staging-shop"],
+  ]);
+  expect(() => deletedIn("staging", "shop")).toThrow("must be in the list");
 });
 
 it("deletes a link, and not its target", async () => {
