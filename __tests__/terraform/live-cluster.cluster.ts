@@ -13,6 +13,7 @@ import {
 import { keptKeyPair } from "../../simulation/aws/account/key-pair";
 import { stopInstance } from "../../simulation/aws/provider";
 import { outdatedMachines, targetsBesideSubnets } from "../../client/cluster/machines/outdated";
+import { readStack } from "../../client/stacks/stack-files";
 import {
   describeTerraform,
   type Json,
@@ -286,7 +287,9 @@ describeTerraform("a live cluster in a stack of your own", () => {
         ),
       );
       const { plan: renewed } = await replacing(fewer);
-      const targets = targetsBesideSubnets(renewed).map((one) => `-target=${one}`);
+      const targets = targetsBesideSubnets(renewed, readStack(fewer.directory)).map(
+        (one) => `-target=${one}`,
+      );
       const [, second = ""] = agents;
       expect(changes(await fewer.planJson(`-replace=${second}`, ...targets))).toEqual([
         "delete,create aws_instance",

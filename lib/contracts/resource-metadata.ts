@@ -25,6 +25,8 @@ export interface ResourceMetadata {
   readonly checksData?: true;
   /** Its trigger has the services that earlier records of data have had. */
   readonly remembersData?: true;
+  /** It refuses a plan that removes subnets with agents, so `renew` leaves it out. */
+  readonly keepsSubnets?: true;
   /** Its destroy contacts machines. With `forget`, no resource has this. */
   readonly removes?: Removal;
   /** It gives the masters of this cluster a copy of its secret. */

@@ -1,4 +1,4 @@
-import type { TerraformResource } from "cdktf";
+import type { TerraformCondition, TerraformResource } from "cdktf";
 import type { TerraformData } from "./terraform-data";
 
 /**
@@ -57,7 +57,8 @@ export function addCheck(
   kind: "precondition" | "postcondition",
   condition: string,
   errorMessage: string,
-): void {
-  const checks = [...(resource.lifecycle?.[kind] ?? []), { condition: `\${${condition}}`, errorMessage }];
-  resource.lifecycle = { ...resource.lifecycle, [kind]: checks };
+): TerraformCondition {
+  const check = { condition: `\${${condition}}`, errorMessage };
+  resource.lifecycle = { ...resource.lifecycle, [kind]: [...(resource.lifecycle?.[kind] ?? []), check] };
+  return check;
 }

@@ -52,7 +52,7 @@ export class MachineStack {
         outdatedGroups(plan, runner.template),
       ];
       const [targets, forAgents] = [
-        targetsBesideSubnets(plan),
+        targetsBesideSubnets(plan, runner.template),
         targetsBesideAgentCheck(plan, runner.template),
       ];
       return new MachineStack(runner, machines, groups, onlyMasters, targets, forAgents, edits);

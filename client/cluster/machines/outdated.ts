@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { CLUSTER_TAG, USER_DATA_TAG, userDataChecksum } from "../../../lib/contracts/aws-tags";
-import { blocksOf } from "../../stacks/template";
+import { blocksOf, metadataOf, type Template } from "../../stacks/template";
 import { userDataContent } from "../../stacks/user-data";
 import { isCombined, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
 
@@ -137,16 +137,17 @@ export function nextMachines(outdated: readonly OutdatedMachine[]): OutdatedMach
 
 /**
  * The resources to which plans must be limited while machines are in subnets that the stack no longer declares: all others that
- * change with the machines. The check of the library that refuses to remove such subnets is not among them.
+ * change with the machines. The check that refuses to remove such subnets is not among them, nor are guards, which may depend on it.
  *
  * @param plan replaces every machine
  * @returns none if the plan removes no subnet
  */
-export function targetsBesideSubnets({ resource_changes: changes = [] }: Plan): string[] {
+export function targetsBesideSubnets({ resource_changes: changes = [] }: Plan, template: Template): string[] {
   const isRemoved = ({ change }: ResourceChange) => change.actions.join() === "delete";
   if (!changes.some((change) => change.address.includes("aws_subnet.") && isRemoved(change))) return [];
+  const metadata = metadataOf(template);
   return changes
     .filter((change) => !isRemoved(change) && !["no-op", "read"].includes(change.change.actions.join()))
     .map(({ address }) => address)
-    .filter((address) => !/_KeptSubnets_|_DataGate_/.test(address));
+    .filter((address) => !metadata.get(address)?.keepsSubnets && !metadata.get(address)?.isGuard);
 }

@@ -23,7 +23,8 @@ export function keepClusterAccount(cluster: Construct, record: TerraformData): v
   if (chosenProvider(cluster) === undefined) {
     const fix = "Put it back; you can also pass the stack's default AwsProvider.";
     const refusal = `${path}: the cluster was deployed with 'provider', and without it could end up in another AWS account. ${fix}`;
-    return addCheck(record, "postcondition", "!can(self.input.account)", refusal);
+    addCheck(record, "postcondition", "!can(self.input.account)", refusal);
+    return;
   }
   const identity = new DataAwsCallerIdentity(cluster, "Kept-Account");
   const account = `data.aws_caller_identity.${identity.friendlyUniqueId}.account_id`;

@@ -6,12 +6,11 @@ import type { INetwork } from "../../../network/i-network";
 import { Network } from "../../../network/network";
 import { TerraformData } from "../../../private/terraform-data";
 import { addCheck } from "../../../private/kept-value";
+import { withMetadata } from "../../../private/with-metadata";
 
 /**
  * Stops a plan that would remove a subnet while agents are in it, which stay there until they are renewed. AWS would keep the
  * subnet, but without its route to the internet.
- *
- * `cdktf-mesos renew` leaves this check out of its plans, by its construct id.
  */
 export function keepSubnets(scope: Construct, network: INetwork, machines: readonly Machine[]): void {
   // a network in another stack is deployed before this one
@@ -35,5 +34,6 @@ export function keepSubnets(scope: Construct, network: INetwork, machines: reado
   const errorMessage =
     `${network.node.path}: these agents are in subnets that the network no longer has: \${join(", ", ${names})}. ` +
     "Move them first, one after another: npx cdktf-mesos renew. Or undo the change of 'zones' or 'privateSubnets'.";
-  addCheck(new TerraformData(check, "Check", {}), "precondition", `length(${names}) == 0`, errorMessage);
+  const resource = withMetadata(new TerraformData(check, "Check", {}), () => ({ keepsSubnets: true }));
+  addCheck(resource, "precondition", `length(${names}) == 0`, errorMessage);
 }

@@ -1,5 +1,5 @@
 /** The secrets of a task that only Terraform knows. A provisioner can get them only in its environment, whose size is limited. */
-import { Fn, type TerraformResource, Token } from "cdktf";
+import { Fn, type TerraformCondition, type TerraformResource, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { localOf } from "../../../private/shared-children";
 import { FILE_PREFIX } from "../../../contracts/definition-format";
@@ -43,8 +43,17 @@ export function sentSecrets(scope: Construct, all: Secrets): SentSecrets[] {
   });
 }
 
+/** The conditions that `limitSecrets` has added. */
+const limits = new WeakSet<TerraformCondition>();
+
 /** Stops a plan with secrets that are too large to reach the task. A second call replaces the limits. */
 export function limitSecrets(scope: Construct, resource: TerraformResource, task: CompleteTask): void {
+  const { lifecycle } = resource;
+  if (lifecycle?.precondition)
+    resource.lifecycle = {
+      ...lifecycle,
+      precondition: lifecycle.precondition.filter((one) => !limits.has(one)),
+    };
   const { files, others } = inBase64(scope, task.secrets);
   const limit = (id: string, secrets: typeof files, bytes: number, problem: string) => {
     if (secrets.length === 0) return;
@@ -52,16 +61,8 @@ export function limitSecrets(scope: Construct, resource: TerraformResource, task
     const length = sensitiveLocal(scope, id, Fn.lengthOf(Fn.join("", values)));
     // Base64 pads each one.
     const most = 4 * (Math.floor(bytes / 3) + secrets.length);
-    const kept = resource.lifecycle?.precondition?.filter(
-      ({ condition }) => !condition.includes(`${length} <=`),
-    );
-    resource.lifecycle = { ...resource.lifecycle, precondition: kept };
-    addCheck(
-      resource,
-      "precondition",
-      `${length} <= ${most}`,
-      `${terraformLiteral(scope.node.path)}: ${problem}`,
-    );
+    const message = `${terraformLiteral(scope.node.path)}: ${problem}`;
+    limits.add(addCheck(resource, "precondition", `${length} <= ${most}`, message));
   };
   const mebibytes = FILE_LIMITS.compressedBytes / 2 ** 20;
   limit(
