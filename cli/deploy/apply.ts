@@ -1,5 +1,6 @@
 /** The steps that `deploy` and `destroy` share: show a plan, ask, and apply it. */
 import { createInterface } from "node:readline/promises";
+import { forgetSessions } from "../../client/cluster/launcher";
 import { keepingCopy } from "../../client/cluster/state-copy";
 import { print } from "../../client/terminal/print";
 import { withConstructPaths } from "../../client/stacks/template";
@@ -79,6 +80,7 @@ async function applyWithProgress(
     });
     isDone = true;
   } finally {
+    forgetSessions();
     Object.assign(stop, { tell, applying: undefined });
     display.end(isDone ? "done" : signal.aborted ? "stopped" : "failed");
   }

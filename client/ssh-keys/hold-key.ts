@@ -20,7 +20,7 @@ export function ownPrompt(): Prompt | undefined {
   return process.stderr.isTTY ? { device: "/dev/tty" } : undefined;
 }
 
-/** Results by path, so that a command asks for each passphrase once. */
+/** Results by path and text, so that a command starts one agent for each key, and asks for each passphrase once. */
 const results = new Map<string, Promise<HeldKey | undefined>>();
 
 /**
@@ -29,9 +29,9 @@ const results = new Map<string, Promise<HeldKey | undefined>>();
  * @returns undefined if that fails
  */
 export function holdKey(key: Key, prompt: Prompt | undefined): Promise<HeldKey | undefined> {
-  if (key.kind === "readable") return load(key, prompt);
-  const result = results.get(key.path) ?? findOrLoad(key, prompt);
-  results.set(key.path, result);
+  const id = `${key.path}\0${key.text}`;
+  const result = results.get(id) ?? (key.kind === "readable" ? load(key, prompt) : findOrLoad(key, prompt));
+  results.set(id, result);
   return result;
 }
 

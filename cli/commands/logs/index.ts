@@ -163,8 +163,13 @@ async function printLast(
   const explained = process.stdout.isTTY
     ? services.filter((name) => replicas.some((one) => one.service === name && !isHealthy(one)))
     : services;
-  if (logPrefix && explained.length > 0) await printRecords(cluster, explained, lines);
-  await printLog((to) => askAny(cluster, "service-log", { services, lines, follow }, to), options);
+  const records = logPrefix && explained.length > 0 ? printRecords(cluster, explained, lines) : undefined;
+  // Without --follow, nothing is printed before the whole answer has come, so both requests can share a round trip.
+  if (follow) await records;
+  await printLog(
+    (to) => askAny(cluster, "service-log", { services, lines, follow }, to).finally(() => records),
+    options,
+  );
 }
 
 async function printRecords(

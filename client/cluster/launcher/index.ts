@@ -8,15 +8,22 @@ import { overSsh } from "./over-ssh";
 import { LauncherError, type Listeners } from "./session";
 import { overSessions } from "./sessions";
 
-const known = new WeakMap<DeployedCluster, Masters>();
+const known = new Map<string, Masters>();
 
-/** All callers share one session with each master. */
+/** All callers share one session with each master, also if each has read the cluster's output by itself. */
 export function mastersOf(cluster: DeployedCluster): Masters {
+  const key = JSON.stringify({ ...cluster, volumes: undefined }, (_name, value: unknown) =>
+    value instanceof Map ? [...value] : value,
+  );
   const masters =
-    known.get(cluster) ??
-    new Masters(cluster.masters, withOldLaunchers(cluster, overSessions(overSsh(cluster))));
-  known.set(cluster, masters);
+    known.get(key) ?? new Masters(cluster.masters, withOldLaunchers(cluster, overSessions(overSsh(cluster))));
+  known.set(key, masters);
   return masters;
+}
+
+/** Gives later callers new sessions. An open one would still run the code of a launcher that an apply has replaced. */
+export function forgetSessions(): void {
+  known.clear();
 }
 
 /**
