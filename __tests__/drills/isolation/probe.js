@@ -95,16 +95,21 @@ function readPlan() {
   return fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, "utf8")) : { id: "none", targets: [] };
 }
 
-/** Its first packets go to its agent, which is its name server, and to both ports of `db`. */
-function begin() {
+/** Its first packets go to its agent, which is its name server, and to both ports of `db`, once that runs. */
+async function begin() {
   const [agent] = dns.getServers();
   void round("first", [`connect ${agent} 22`, `connect ${agent} 5051`], ROUND_MS);
-  const findDb = () =>
-    dns.lookup("db.mesos-executeinstance.weave.local", 4, (error, db) => {
-      if (error) return void setTimeout(findDb, 500);
-      for (const port of [7001, 7002]) void round("first", [`tcp ${db} ${port}`], FIRST_MS);
-    });
-  findDb();
+  // The fixed address exists before any replica does.
+  await addressOf("tasks.db");
+  const db = await addressOf("db");
+  for (const port of [7001, 7002]) void round("first", [`tcp ${db} ${port}`], FIRST_MS);
+}
+
+function addressOf(name) {
+  return dns.promises.lookup(`${name}.mesos-executeinstance.weave.local`, 4).then(
+    ({ address }) => address,
+    () => sleep(500).then(() => addressOf(name)),
+  );
 }
 
 function listen() {
@@ -129,6 +134,6 @@ async function follow() {
   }
 }
 
-begin();
+void begin();
 listen();
 void follow();
