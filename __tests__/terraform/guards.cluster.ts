@@ -1,7 +1,7 @@
 /** The refusals that protect data or a live cluster, through `cdktf deploy`, our `deploy` and Terraform, with a local state and one in S3. */
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { LocalBackend, S3Backend, TerraformResource, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { ComposeApplication, type ComposeApplicationProps, ConstructPaths, HostCluster } from "../../lib";
@@ -111,9 +111,11 @@ describeTerraform("a deployed application", () =>
     /** Both commands must fail with these texts, before Terraform has changed anything. */
     async function expectRefusal(edit: Edit, ...texts: string[]): Promise<void> {
       const { env } = declare(edit);
+      // As with npx. Without our wrapper, cdktf may drop the end of a long plan.
+      const PATH = [join(REPOSITORY, "node_modules/.bin"), env.PATH].join(delimiter);
       for (const [program, ...more] of COMMANDS) {
         const args = [join(REPOSITORY, program), "deploy", "--auto-approve", "--skip-synth", ...more];
-        const options = { cwd: project.directory, env: { ...env, CHECKPOINT_DISABLE: "1", CI: "1" } };
+        const options = { cwd: project.directory, env: { ...env, PATH, CHECKPOINT_DISABLE: "1", CI: "1" } };
         const { code, output } = await runProgram(process.execPath, args, options);
         for (const text of texts) expect(output).toContain(text);
         expect(output).not.toMatch(PROGRESS);

@@ -99,7 +99,7 @@ describeTerraform("the host key of a machine", () => {
     const { code, output } = await deployAnew();
 
     expect(code).toBe(1);
-    expect(output).toContain(" on-node");
+    expect(output).toContain("Error running command 'on-node'");
     expect(output).toContain("i-first has a different host key than the recorded one");
     expect(output).not.toContain("Connecting to remote host");
     expect(await bash(host.machine, INSTALLED)).toBe("");

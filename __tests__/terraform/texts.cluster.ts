@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { MesosTask, type MesosTaskProps } from "../../lib";
+import { hasPlaceholder } from "../../lib/private/placeholders";
 import { anyText } from "../support/any-text";
 import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
@@ -27,7 +28,7 @@ const NASTIEST = [
   "%{ if true }yes%{ endif }",
   "${TfToken[",
   "${TfToken[}",
-  "TfToken[TOKEN.1]",
+  "TfToken[TOKEN]",
   '"',
   '\\"',
   "'",
@@ -45,7 +46,7 @@ const NASTIEST = [
   "日本語 🧦 👩‍👩‍👧",
   "</script>&lt;",
   "$(id) `id` $HOME !! ; | & > <",
-  "#{TfToken[TOKEN.1]} &{TfToken[TOKEN.1]}",
+  "#{TfToken} &{TfToken}",
   "1e5 -1.5e+300 NaN",
   "heredoc\nEOF\nEOT\n",
   "@LAUNCHER_ROOT@ %i %% @@",
@@ -53,9 +54,9 @@ const NASTIEST = [
   "x".repeat(4000),
 ];
 
-/** What no process can be given is refused: the unit tests of the task tell how. */
+/** The synth refuses a text that no process can be given, or that has the placeholder of a token. Other tests check that. */
 const givable = anyText.filter(
-  (text) => !/[\0\p{Surrogate}]/u.test(text) && !/\{TfToken\[[^\]]+\]\}/.test(text),
+  (text) => !/[\0\p{Surrogate}]/u.test(text) && !/\{TfToken\[[^\]]+\]\}/.test(text) && !hasPlaceholder(text),
 );
 const RANDOM = fc.sample(givable, { seed: SEED, numRuns: 120 });
 const TEXTS = [...NASTIEST, ...RANDOM];
