@@ -7,6 +7,7 @@ import {
   Environment,
   HostCluster,
   type IMesosCluster,
+  MesosCluster,
   MesosJob,
   MesosTask,
   type MesosTaskProps,
@@ -250,6 +251,19 @@ describe("an environment on production's cluster", () => {
     expect(new VolumeBackup(stack, "Own", { ...props, repository: "/backups/staging" }).jobName).toMatch(
       /^staging-/,
     );
+  });
+
+  it("cannot mount production's volume by its id", () => {
+    const [staging, production] = [program(["staging"]), program([])];
+    const imported = MesosCluster.fromCluster(
+      new TerraformStack(production.stack.node.root, "tasks"),
+      "Mesos",
+      production.cluster,
+    );
+
+    expect(() => Volume.fromId(staging.cluster, "data@agent-1")).toThrow(/'volumeId' must .* of staging/);
+    expect(Volume.fromId(staging.cluster, "staging-data@agent-1").volumeName).toBe("staging-data");
+    expect(Volume.fromId(imported, "data@agent-1").volumeName).toBe("data");
   });
 
   it("refuses a value of production's stack", () => {

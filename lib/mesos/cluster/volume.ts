@@ -4,6 +4,7 @@ import { ValidationError } from "../../errors";
 import { isOwnerName } from "../../private/owner-name";
 import { validateKind, validateKinds } from "../../private/property-kinds";
 import { checkedProps } from "../../private/checked-props";
+import { guestOn, nameOn } from "../../private/environments";
 import { Launcher } from "../workloads/deployment/launcher";
 import { validateStack } from "../workloads/task-properties/task-spec";
 import { Volumes } from "../workloads/volumes/volumes";
@@ -40,7 +41,7 @@ export class Volume extends Construct implements IVolume {
    *
    * @param cluster the result of `MesosCluster.fromCluster` or `fromProject`, or of `fromAttributes` with the `clusterName` of that cluster
    * @param volumeId `volumeId` of the volume, like `notes-data@agent-1`
-   * @throws ValidationError when the cluster is not imported, or the id is not valid
+   * @throws ValidationError when the cluster is not imported, the id is not valid, or the volume is outside the cluster's `Environment`
    */
   public static fromId(cluster: IMesosCluster, volumeId: string): IVolume {
     if (!(cluster instanceof ImportedCluster)) {
@@ -53,6 +54,10 @@ export class Volume extends Construct implements IVolume {
     const [, name = "", host = ""] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
     const rule = 'be that of a volume, like "notes-data@agent-1", and known at synth';
     if (!isOwnerName(name)) throw invalid(cluster, "volumeId", rule, volumeId);
+    if (nameOn(cluster, name) !== name) {
+      const fix = "declare a new Volume in environment.stack, so that it cannot change production's data";
+      throw invalid(cluster, "volumeId", `be that of a volume of ${guestOn(cluster)}`, volumeId, fix);
+    }
     const scope = childOf(cluster, "OtherVolumes", (id) => new Construct(cluster, id));
     const known = scope.node.tryFindChild(name) as IVolume | undefined;
     if (known === undefined) return new PlacedVolume(scope, name, cluster.clusterName, { cluster, host });
