@@ -18,7 +18,7 @@ env:
   SERVER_PORT: 22
   SERVER_FINGERPRINT: SHA256:put-your-fingerprint-here
   CDKTF_MESOS_SSH_KEY: ~/.ssh/deploy
-  # Every command below works on this preview, and fails if the program has no "pr-*".
+  # The commands below name it too, because an old branch may have a version of cdktf-mesos that ignores this variable.
   CDKTF_MESOS_ENVIRONMENT: pr-${{ github.event.number }}
 
 defaults:
@@ -65,8 +65,8 @@ jobs:
 
       - name: Open or update the preview
         if: github.event.action != 'closed'
-        run: npx cdktf-mesos deploy --auto-approve
+        run: npx cdktf-mesos deploy "$CDKTF_MESOS_ENVIRONMENT" --auto-approve
 
       - name: Close the preview, and delete its data
         if: github.event.action == 'closed'
-        run: npx cdktf-mesos destroy --auto-approve
+        run: npx cdktf-mesos destroy "$CDKTF_MESOS_ENVIRONMENT" --auto-approve
