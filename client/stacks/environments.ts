@@ -17,8 +17,8 @@ export function nameStacks(names: readonly string[]): void {
 }
 
 /** The environment in `CDKTF_MESOS_ENVIRONMENT`, unless that is production. */
-export function environmentOfShell(variables = process.env): string | undefined {
-  const name = variables[ENVIRONMENT_VARIABLE];
+export function environmentOfShell(): string | undefined {
+  const name = process.env[ENVIRONMENT_VARIABLE];
   return name && name !== PRODUCTION ? name : undefined;
 }
 

@@ -1,13 +1,11 @@
 import { exec, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { ENVIRONMENT_VARIABLE } from "../../lib/contracts/environment-format";
 import { readCdktfJson } from "./cdktf-json";
-import { environmentOfShell, environmentsIn } from "./environments";
 import { lockFolder, useFolder } from "./folder-lock";
 import { followMovedStates, recordStacks, setOtherStacksAside } from "./known-stacks";
 import { manifestFile, readManifest } from "./manifest";
-import { outputFolder, stackFolder } from "./stack-files";
+import { outputFolder } from "./stack-files";
 
 /** Absolute paths of the projects whose synth this process has run, or was told to skip. */
 export const settledProjects = new Set<string>();
@@ -67,21 +65,10 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
         `the synth has failed:\n${withoutTraces(printed, environment) || `${app} printed nothing`}`,
       );
     if (written() === before) throw new Error(`the program has synthesized nothing; end it with app.synth()`);
-    requireEnvironment(project, environment);
     return [...(printed ? [printed] : []), ...acceptStacks(project)];
   };
   const options = { cwd: project, env, maxBuffer: 2 ** 28, encoding: "utf8" as const };
   return { app, options, finish, unlock };
-}
-
-/** A program without that environment, as on an old branch, has synthesized production instead. */
-function requireEnvironment(project: string, variables: NodeJS.ProcessEnv): void {
-  const wanted = environmentOfShell(variables);
-  if (wanted === undefined || environmentsIn(stackFolder(project, readManifest(project)[0]?.name ?? "")))
-    return;
-  throw new Error(
-    `${ENVIRONMENT_VARIABLE} is ${JSON.stringify(wanted)}, but the program has no Environment; add one, or unset the variable`,
-  );
 }
 
 /**

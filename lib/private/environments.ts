@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { TerraformStack, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import {
+  ENVIRONMENT_VARIABLE,
   environmentOf,
   ENVIRONMENTS_FILE,
   type EnvironmentsRecord,
@@ -99,6 +100,17 @@ export function refuseProductionSecrets(scope: IConstruct): void {
     scope,
     `this would read production's secrets for the environment ${chosen}; declare it in environment.stack, ` +
       "or only if environment.isProduction",
+  );
+}
+
+/** @throws ValidationError if the shell chooses an environment, but the program has none, as on an old branch. It would deploy production. */
+export function requireChosenEnvironment(scope: IConstruct): void {
+  // eslint-disable-next-line no-restricted-properties -- cdktf has no other way to choose for one command
+  const wanted = process.env[ENVIRONMENT_VARIABLE] || PRODUCTION;
+  if (wanted === PRODUCTION || environmentsOf(scope) !== undefined) return;
+  throw new ValidationError(
+    scope,
+    `${ENVIRONMENT_VARIABLE} is ${JSON.stringify(wanted)}, but the program has no Environment; add one, or unset the variable`,
   );
 }
 

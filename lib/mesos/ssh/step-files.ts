@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TerraformAsset, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
-import { recordEnvironments } from "../../private/environments";
+import { recordEnvironments, requireChosenEnvironment } from "../../private/environments";
 import { childOf } from "../../private/shared-children";
 import { STATE_COPY_FILE, type StateCopySettings } from "../../contracts/state-copy-format";
 import { bundledLibrary } from "../../machine/programs";
@@ -33,6 +33,7 @@ export function writeCopySettings(stack: TerraformStack, settings: StateCopySett
 function addFiles(stack: TerraformStack): TerraformAsset {
   const files = scriptDirectory(stack, ID, join(bundledLibrary(), "mesos/ssh/step-bundle"));
   writeAtSynth(files, (folder) => {
+    requireChosenEnvironment(stack);
     if (!stacksWithCopy.has(stack)) rmSync(join(folder, STATE_COPY_FILE), { force: true });
     recordEnvironments(stack, folder);
   });
