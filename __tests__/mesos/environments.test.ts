@@ -16,6 +16,7 @@ import {
   Volume,
   VolumeBackup,
 } from "../../lib";
+import { environmentFiles } from "../../lib/compose/environment-files";
 import { ENVIRONMENT_VARIABLE, environmentOf, NAMED_VARIABLE } from "../../lib/contracts/environment-format";
 import { metadataOf, type Template } from "../../client/stacks/template";
 import { withKnownImages } from "../compose/known-images";
@@ -97,6 +98,15 @@ describe("the choice of an environment", () => {
     );
     process.env[ENVIRONMENT_VARIABLE] = "stagign";
     expect(() => program([])).toThrow(/must be one of production, staging, pr-\*, got "stagign"/);
+  });
+
+  it("writes no stack of production if the variable names one, and the program has no Environment", () => {
+    process.env[ENVIRONMENT_VARIABLE] = "staging";
+    const app = Testing.app({ outdir: writeProject({}) });
+    hosts(new TerraformStack(app, "blog"));
+
+    expect(() => app.synth()).toThrow(/"staging", but the program has no Environment/);
+    expect(fs.existsSync(join(app.outdir, "stacks/blog/cdk.tf.json"))).toBe(false);
   });
 
   it("refuses two at once, and a long name of a preview", () => {
@@ -327,9 +337,12 @@ services:
     env_file: [web.env]
     environment: { PASSWORD: "\${PASSWORD:?}", SITE: "https://\${CDKTF_MESOS_ENVIRONMENT}.example.com" }
     secrets: [key]
+    configs: [variables]
     volumes: ["./.env:/app/.env:ro", "./settings:/settings:ro"]
 secrets:
   key: { file: ./key.txt }
+configs:
+  variables: { file: ./web.env }
 `,
     Dockerfile: "FROM scratch\n",
     ".dockerignore": "*\n",
@@ -362,6 +375,7 @@ secrets:
     ["pr-7", "pr", "pr-7-blog-web"],
   ])("in %s gets only its own secrets", (name, group, taskName) => {
     const all = {
+      "settings/.env.production": "NAMED=named-of-production",
       ...secretsOf("production", ""),
       ...secretsOf("staging", ".staging"),
       ...secretsOf("pr", ".pr"),
@@ -389,6 +403,31 @@ secrets:
     expect(() => declare("staging", secretsOf("production", ""))).toThrow(/no file ".*\/\.env\.staging"/);
   });
 
+  it("needs its own copy of an optional env_file that production has", () => {
+    const compose = "services: { web: { build: ., env_file: [{ path: web.env, required: false }] } }";
+
+    expect(() => declare("staging", { "compose.yaml": compose })).not.toThrow();
+    expect(() => declare("staging", { "compose.yaml": compose, "web.env": "A=1" })).toThrow(
+      /web\.env\.staging/,
+    );
+  });
+
+  it("does not build production's files into its image, unless .dockerignore asks for them", () => {
+    const build = (ignored: string) => () =>
+      declare("staging", { ...secretsOf("staging", ".staging"), "key.txt": "a", ".dockerignore": ignored });
+
+    expect(build(".env")).toThrow(/must not have production's .*key\.txt/);
+    expect(build("key.txt")).not.toThrow();
+    expect(build("!key.txt")).not.toThrow();
+  });
+
+  it("does not take production's files for its own because of their folder's name", () => {
+    const files = environmentFiles(program(["staging"]).stack, "/code/deploy", "/code/staging-tools");
+    const paths = ["../staging-tools/.env", "../staging-tools/staging.env", "staging/.env"];
+
+    expect(paths.map((path) => files?.ownFile(path))).toEqual([`${paths[0]}.staging`, paths[1], paths[2]]);
+  });
+
   it("is refused in production's stack, where it would read production's secrets", () => {
     expect(() => declare("staging", {}, true)).toThrow(/would read production's secrets/);
   });
@@ -405,6 +444,7 @@ describe("an image from a folder", () => {
   });
 
   it("does not take production's .env into another environment", () => {
-    expect(() => tagOf("staging", { ".env": "A=1" })).toThrow(/must not have production's/);
+    for (const file of [".env", ".env.production"])
+      expect(() => tagOf("staging", { [file]: "A=1" })).toThrow(/must not have production's/);
   });
 });

@@ -69,7 +69,8 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
-  const environment = environmentFiles(scope, folder);
+  const composeFolder = folderOf(absolute(files[0] ?? "."));
+  const environment = environmentFiles(scope, folder, composeFolder);
   validateFiles(scope, { files, envFiles: envFiles?.map(environment?.ownFile ?? String) }, absolute);
   const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
@@ -91,11 +92,10 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
-  const first = absolute(files[0] ?? ".");
   return {
     applicationName,
     folder,
-    composeFolder: statsOf(first)?.isDirectory() ? first : dirname(first),
+    composeFolder,
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],
@@ -106,6 +106,10 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+function folderOf(path: string): string {
+  return statsOf(path)?.isDirectory() ? path : dirname(path);
 }
 
 function hasData({ imageVolumes, mounts }: PlannedService): boolean {

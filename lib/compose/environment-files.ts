@@ -8,26 +8,32 @@ import type { EnvironmentFiles } from "./reading/variables";
  * The files from which an application reads its secrets: `.env.staging` for `.env`, unless a path has that word already.
  *
  * @param project folder of the cdktf project
+ * @param composeFolder a word in its own path, as in `../dev-blog`, marks none of its files
  * @returns undefined if the program has no environments
  * @throws ValidationError if the application is production's, and the program runs for another environment
  */
-export function environmentFiles(scope: Construct, project: string): EnvironmentFiles | undefined {
+export function environmentFiles(
+  scope: Construct,
+  project: string,
+  composeFolder: string,
+): EnvironmentFiles | undefined {
   const environments = environmentsOf(scope);
   if (environments === undefined) return undefined;
   refuseProductionSecrets(scope);
-  const { names, chosen: name } = environments;
-  const [own, replaced] = [groupOf(name), new Set<string>()];
-  const others = names.map(groupOf).filter((group) => group !== own);
+  const { names, chosen: name, replacedFiles } = environments;
+  const own = groupOf(name);
+  const others = [PRODUCTION, ...names].map(groupOf).filter((group) => group !== own);
   return {
     name,
     ownFile(path) {
       const file = resolve(project, path);
-      if (name === PRODUCTION || hasWord(relative(project, file), own)) return path;
-      replaced.add(file);
+      const isOwn = [project, composeFolder].every((from) => hasWord(relative(from, file), own));
+      if (name === PRODUCTION || isOwn) return path;
+      replacedFiles.add(file);
       return `${path}.${own}`;
     },
     isOfOther: (path) =>
-      replaced.has(path) ||
+      replacedFiles.has(path) ||
       (name !== PRODUCTION && basename(path) === ".env") ||
       others.some((group) => path.endsWith(`.env.${group}`)),
   };

@@ -87,7 +87,7 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   };
 }
 
-/** Replaces production's files in `secrets`, and the mounts of single files with its secrets, such as `.env`. */
+/** Replaces production's files in `secrets`, and the `configs` and mounts of single files with its secrets, such as `.env`. */
 function withOwnSecretFiles(project: Tree, { ownFile, isOfOther }: EnvironmentFiles): Tree {
   const replaced = (tree: Tree, key: string, isSecret: (path: string) => boolean): Tree => {
     const path = find(tree, key);
@@ -95,7 +95,8 @@ function withOwnSecretFiles(project: Tree, { ownFile, isOfOther }: EnvironmentFi
     return withMember(tree, key, { ...path, value: ownFile(path.value) });
   };
   const withSecrets = mapMembers(project, "secrets", (secret) => replaced(secret, "file", () => true));
-  return mapServices(withSecrets, (service) => {
+  const withConfigs = mapMembers(withSecrets, "configs", (config) => replaced(config, "file", isOfOther));
+  return mapServices(withConfigs, (service) => {
     const mounts = find(service, "volumes");
     if (mounts === undefined) return service;
     const value = entriesOf(mounts).map((mount) => replaced(mount, "source", isOfOther));
@@ -121,7 +122,7 @@ function withVariables(service: Tree, name: string, reading: FileReading): Tree 
     const { path: written, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
     const path = reading.environment?.ownFile(written) ?? written;
     const use = (value?: string) => reading.findings.variables.add(`env_file ${index + 1} of ${name}`, value);
-    if (!required && statsOf(path) === undefined) return use();
+    if (!required && [written, path].every((one) => statsOf(one) === undefined)) return use();
     const found = reading.findings.attempt(entry.at, ["services", name, "env_file", index], () =>
       (format === "raw" ? readRawEnvFile : readEnvFile)(path, { ...reading, lookup }),
     );

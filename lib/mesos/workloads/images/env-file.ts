@@ -1,6 +1,6 @@
 /** Checks a `.env` that a build gets. It cannot be left out in silence, because builds and programs may read it. */
 import * as fs from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { PropertyError } from "../../../errors";
@@ -17,7 +17,11 @@ const WEB_ROOT = /^\/(?:usr\/share\/(?:nginx\/html|caddy)|usr\/local\/apache2\/h
 /** A line of `.env` whose value is not empty. */
 const ASSIGNMENT = /^[ \t]*(?:export )?([\w.-]+)[ \t]*=[ \t]*["']?([^\s"'#][^\r\n"']*)/gm;
 
-const FIX = 'add the line ".env" to .dockerignore there, or "!.env" if the image needs that file';
+const fixFor = (path: string): string =>
+  `add the line ${JSON.stringify(path)} to .dockerignore there, or ${JSON.stringify(`!${path}`)} if the image needs that file`;
+const FIX = fixFor(".env");
+
+const isFile = ({ kind }: ContextEntry): boolean => kind === "file" || kind === "program";
 
 /** Patterns for the `.env` files of environments. With them, an image would have secrets, and differ from one computer to the next. */
 export function otherEnvFiles(scope: Construct): string[] {
@@ -25,9 +29,38 @@ export function otherEnvFiles(scope: Construct): string[] {
 }
 
 /**
+ * @param exceptions the paths that `.dockerignore` takes in with `!`
+ * @throws ValidationError if an image for another environment than production would have a file with production's secrets
+ */
+export function refuseProductionFiles(
+  scope: Construct,
+  folder: string,
+  entries: readonly ContextEntry[],
+  exceptions: readonly string[],
+): void {
+  const environment = environmentAround(scope);
+  if (environment === undefined) return;
+  const replaced = [...(environmentsOf(scope)?.replacedFiles ?? [])].filter((file) => fs.existsSync(file));
+  const secrets = [
+    ".env",
+    ".env.production",
+    ...replaced.map((file) => relative(folder, fs.realpathSync(file))),
+  ];
+  const { path } =
+    entries.find((one) => isFile(one) && secrets.includes(one.path) && !exceptions.includes(one.path)) ?? {};
+  if (path === undefined) return;
+  const file = JSON.stringify(join(folder, path));
+  throw new PropertyError(
+    scope,
+    "image",
+    `must not have production's ${file} in the environment ${environment}; ${fixFor(path)}`,
+  );
+}
+
+/**
  * Warns of a `.env` with passwords.
  *
- * @throws ValidationError if a web server would serve it, or the image is for another environment than production
+ * @throws ValidationError if a web server would serve it
  */
 export function checkEnvFile(
   scope: Construct,
@@ -36,14 +69,7 @@ export function checkEnvFile(
   image: DockerfileImage | undefined,
 ): void {
   const file = join(folder, ".env");
-  if (!entries.some(({ path, kind }) => path === ".env" && (kind === "file" || kind === "program"))) return;
-  const environment = environmentAround(scope);
-  if (environment !== undefined)
-    throw new PropertyError(
-      scope,
-      "image",
-      `must not have production's ${JSON.stringify(file)} in the environment ${environment}; ${FIX}`,
-    );
+  if (!entries.some((one) => one.path === ".env" && isFile(one))) return;
   const variables = [...decodeText(fs.readFileSync(file)).matchAll(ASSIGNMENT)];
   if (!variables.some(([, name = "", value = ""]) => isPassword(name, value) || hasPassword(value))) return;
   const root = image?.steps.find(

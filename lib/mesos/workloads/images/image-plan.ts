@@ -22,7 +22,7 @@ import {
 } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
 import { readDockerfile } from "./dockerfile";
-import { checkEnvFile, otherEnvFiles } from "./env-file";
+import { checkEnvFile, otherEnvFiles, refuseProductionFiles } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
@@ -76,6 +76,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...otherEnvFiles(scope), ...projectRules(scope, source, folder)];
     const { entries, lines } = listFiles(scope, folder, file, ignored, options.exclude ?? []);
+    refuseProductionFiles(scope, folder, entries, exceptionsIn(lines));
     if (!exceptionsIn(lines).includes(".env"))
       checkEnvFile(scope, folder, entries, readDockerfile(dockerfile, options));
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
