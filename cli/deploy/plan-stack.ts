@@ -75,7 +75,7 @@ export class StackPlanner {
     let included = withAwaited(tasks, named);
     if (this.options.start === false) {
       const part = await planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
-      return { ...part, origin: await plannedCommits(part) };
+      return { ...part, origin: await plannedCommits(part, included) };
     }
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
     const { promotion } = this.options;
@@ -98,7 +98,7 @@ export class StackPlanner {
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
       ...last,
-      origin: await plannedCommits(last),
+      origin: await plannedCommits(last, included),
       promoted: await promotion?.choose(
         last,
         included.map(({ name }) => name),

@@ -9,9 +9,9 @@ import { stepInput } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Sources } from "../../lib/contracts/release-format";
 import type { LiveCommits } from "../../lib/contracts/requests/releases";
-import { changesOf } from "./summary/changes";
+import { changesOf, resourcesOf } from "./summary/changes";
 import type { PlannedCommit } from "./summary/summary";
-import { tasksOf } from "./summary/tasks";
+import { type Job, tasksOf } from "./summary/tasks";
 
 /** The part of a plan that is about commits. */
 export interface PlannedCommits {
@@ -21,9 +21,14 @@ export interface PlannedCommits {
   readonly refusal?: string;
 }
 
-/** Undefined if the plan changes nothing, or nothing of it is in git. The masters are not asked then. */
+/**
+ * Undefined if the plan changes nothing, or nothing of it is in git. The masters are not asked then.
+ *
+ * @param included the services and jobs of the plan. If it leaves other changes pending, only these get the commit
+ */
 export async function plannedCommits(
   { plan, template, folder }: PlannedStack,
+  included: readonly Pick<Job, "name">[],
   ask = askLiveCommits,
 ): Promise<PlannedCommits | undefined> {
   if (plan === undefined) return undefined;
@@ -32,12 +37,17 @@ export async function plannedCommits(
     before ? ownOutputs({ [name]: { value: before } }) : [],
   );
   const parts: PlannedCommits[] = [];
-  for (const { block, cluster, planned } of changes) {
-    const sources = planned.deposed === undefined ? stepInput(block, "record-release")?.sources : undefined;
+  // A plan that leaves changes pending lacks the resource `Release`, which depends on them.
+  for (const { address, block, cluster } of resourcesOf(template)) {
+    const sources = stepInput(block, "record-release")?.sources;
     const checkout = sources && readCheckout(folder, unescaped(sources), memo);
     if (checkout === undefined || repositoriesOf(checkout).length === 0) continue;
     const leaving = tasksOf(changes).leaving.filter(({ teardown }) => teardown.cluster === cluster);
-    const names = [...checkout.tasks.keys(), ...leaving.map(({ name }) => name)];
+    const isComplete = changes.some((one) => one.address === address);
+    const own = [...checkout.tasks.keys()].filter(
+      (name) => isComplete || included.some((one) => one.name === name),
+    );
+    const names = [...own, ...leaving.map(({ name }) => name)];
     const output = outputs.find(({ name }) => name === cluster);
     const { successions, ...verdict } = judgeCommits(
       checkout,

@@ -1,0 +1,61 @@
+import { stackPart } from "../../../cli/deploy/part/stack-part";
+import { blockOf } from "../../../cli/deploy/part/dependencies";
+import { plannedCommits } from "../../../cli/deploy/planned-commits";
+import { changesOf } from "../../../cli/deploy/summary/changes";
+import { tasksOf } from "../../../cli/deploy/summary/tasks";
+import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
+import { readRepository, workTreeOf } from "../../../client/cluster/releases/repository";
+import { MesosTask } from "../../../lib";
+import { commitOf } from "../../support/commits";
+import { importedCluster } from "../../support/stacks";
+import { planOf, synthesized } from "./summary/plans";
+
+jest.mock("../../../client/cluster/releases/repository");
+jest.mock("../../../client/cluster/outputs/cluster-outputs");
+
+const stackWith = (image: string) =>
+  synthesized((stack) => {
+    const cluster = importedCluster(stack);
+    for (const taskName of ["web", "worker"]) new MesosTask(stack, taskName, { cluster, taskName, image });
+  });
+
+/** Plans an edit of both services in a clone at commit 1, while one of them runs commit 2. */
+async function refusalOf(deployed: readonly string[], newer: string): Promise<string | undefined> {
+  const [commit, live] = [commitOf(1), commitOf(2)];
+  const ancestry = { id: commit.id, ancestors: [], isShallow: false };
+  jest.mocked(workTreeOf).mockReturnValue("/clone");
+  jest.mocked(readRepository).mockReturnValue({ folder: "/clone", commit, ancestry });
+  const whole = planOf(stackWith("nginx:1.27"), stackWith("nginx:1.26"));
+  const changes = changesOf(whole.plan, whole.template);
+  const tasks = tasksOf(changes);
+  const included = tasks.all.filter(({ name }) => deployed.includes(name));
+  const { template, targets } = stackPart(whole.template, changes, tasks, included, deployed.length === 1);
+  jest.mocked(ownOutputs).mockReturnValue([{ name: included[0]?.resource.cluster }] as never);
+  const plan = {
+    resource_changes: whole.plan.resource_changes?.filter(({ address }) =>
+      targets.includes(blockOf(address)),
+    ),
+    output_changes: { cluster: { actions: ["no-op"], before: {} } },
+  };
+  const task = { name: newer, time: 2, commit: live, action: "deploy", release: "2" };
+  const older = { [live.id]: [commit.id.slice(0, 12)] };
+  const commits = await plannedCommits(
+    { name: "test", folder: ".", lines: [], plan, template },
+    included,
+    async (_, __, names) => [{ tasks: names.includes(newer) ? [task] : [], older, returned: [] }],
+  );
+  expect(commits?.commits).toMatchObject([commit]);
+  return commits?.refusal;
+}
+
+it("refuses an older commit for the whole stack", async () => {
+  expect(await refusalOf(["web", "worker"], "worker")).toContain("2222222");
+});
+
+it("refuses it for one service, although the changes of another stay pending", async () => {
+  expect(await refusalOf(["web"], "web")).toContain("2222222");
+});
+
+it("accepts it if only a service that is left out is newer", async () => {
+  expect(await refusalOf(["web"], "worker")).toBeUndefined();
+});
