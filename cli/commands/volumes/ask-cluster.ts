@@ -12,6 +12,7 @@ import { allResourcesOf } from "../../../client/stacks/template";
 import { mountsOf, nameOf, recordedServices } from "../../../lib/contracts/data-losses";
 import { loaderCommand } from "../../../lib/contracts/program-loader";
 import { COMMAND } from "../../../client/terminal/print";
+import { printable } from "../../../client/terminal/text";
 import { agentProgramFile } from "../cp/program";
 import { type Claims, type Found, judge, type Judged } from "./verdicts";
 
@@ -54,7 +55,8 @@ export function deleteData(cluster: DeployedCluster, data: Judged, all: readonly
   return holdingVolume(cluster, volume, { kind: "deletion" }, async () => {
     const claims = await askClaims(cluster);
     const now = judge(all, claims).find((one) => one.host === host && one.path === path);
-    if (now?.isUnused !== true) throw new Error(`${name} was not deleted: ${claims.doubt ?? now?.remark}`);
+    if (now?.isUnused !== true)
+      throw new Error(printable(`${name} was not deleted: ${claims.doubt ?? now?.remark}`));
     await askAgent(cluster, host, claims, { name, kind, path, home, isMounted, isDamaged });
   });
 }
@@ -96,6 +98,8 @@ async function askAgent(
   const { status, stdout, stderr } = await onHost(cluster, host, loaderCommand(program.length, "volumes"), {
     input,
   });
-  if (status !== 0) throw new Error(stderr || `it has ended with ${status}`);
+  // It may name a folder that a task has created.
+  if (status !== 0)
+    throw new Error(stderr.split("\n").map(printable).join("\n") || `it has ended with ${status}`);
   return JSON.parse(stdout) as Measured[];
 }
