@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { LocalBackend, S3Backend, TerraformStack, TerraformVariable, Testing } from "cdktf";
+import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable, Testing } from "cdktf";
 import {
   ComposeApplication,
   Environment,
@@ -314,6 +314,14 @@ describe("an environment on production's cluster", () => {
 
     expect(same.synth).toThrow(/a state of its own/);
     expect(local.synth).toThrow(/a remote state if production has one/);
+  });
+
+  it("refuses a synth after which cdktf would delete the local state of a workspace", () => {
+    const { production, synth } = program(["staging"]);
+    const folder = join(App.of(production).outdir, "stacks", production.node.id, "terraform.tfstate.d/test");
+    fs.mkdirSync(folder, { recursive: true });
+
+    expect(synth).toThrow(/would delete the states of the workspaces/);
   });
 });
 

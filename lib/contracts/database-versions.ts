@@ -60,7 +60,7 @@ export function refuseVersions(changes: readonly VersionChange[]): void {
     return [
       `${service.task} would run ${titleOf(to)} on ${nameOf(folder)}, which has the data of ${titleOf(from)}. It cannot read that data.`,
       `To keep version ${from.version}, name it in the image's tag. To change the version, dump and load the data: see ${UPGRADE_PAGE}`,
-      `If you have converted, restored or deleted that data since, add this to ${ownerOf(service)}. It deletes nothing:`,
+      `If ${titleOf(from)} has never started there, or you have converted, restored or deleted that data since, add this to ${ownerOf(service)}. It deletes nothing:`,
       `  abandonedData: [${JSON.stringify(consentFor(change))}]`,
     ];
   });

@@ -59,9 +59,17 @@ async function volumes(names: readonly string[], options: Options): Promise<void
   if (problems.length > 0) process.exitCode = 1;
 }
 
-/** Another environment sees only its own data. Production sees all, because destroyed environments leave theirs behind. */
-export function ofEnvironment(deployed: Pick<DeployedCluster, "scope">, inventory: Inventory): Inventory {
-  if ((deployed.scope?.chosen ?? PRODUCTION) === PRODUCTION) return inventory;
+/**
+ * The data of the command's environment. Production also sees that of the others, because destroyed ones leave theirs behind.
+ *
+ * @param isForAll whether it is for `--all`, which never reaches into another environment
+ */
+export function ofEnvironment(
+  deployed: Pick<DeployedCluster, "scope">,
+  inventory: Inventory,
+  isForAll = false,
+): Inventory {
+  if (!isForAll && (deployed.scope?.chosen ?? PRODUCTION) === PRODUCTION) return inventory;
   return { ...inventory, data: inventory.data.filter(({ home }) => isInScope(deployed, basename(home))) };
 }
 
@@ -71,7 +79,7 @@ async function remove(
   names: readonly string[],
   options: Options,
 ): Promise<void> {
-  const chosen = toDelete(ofEnvironment(deployed, inventory), names);
+  const chosen = toDelete(ofEnvironment(deployed, inventory, options.all), names);
   if (chosen.length === 0) return print("no data is unused");
   tableOf(chosen).forEach(print);
   await confirm(

@@ -262,16 +262,18 @@ it("divides a volume that nothing mounts any more only if it is of a Compose app
   expect(await unused()).toEqual(["blog/volumes/old"]);
 });
 
-it("lets staging delete only its own data", async () => {
+it("lets staging delete only its own data, and production that of staging only by name", async () => {
   write("shop/filled", "staging-shop/filled");
   const inventory = await takeInventory(cluster);
   const deletedIn = (chosen: string, ...names: string[]) =>
-    toDelete(ofEnvironment({ scope: { names: ["staging"], chosen } }, inventory), names).map(
-      ({ name }) => name,
-    );
+    toDelete(
+      ofEnvironment({ scope: { names: ["staging"], chosen } }, inventory, names.length === 0),
+      names,
+    ).map(({ name }) => name);
 
-  expect([deletedIn("production"), deletedIn("staging")]).toEqual([
-    ["shop", "staging-shop"],
+  expect([deletedIn("production"), deletedIn("staging"), deletedIn("production", "staging-shop")]).toEqual([
+    ["shop"],
+    ["staging-shop"],
     ["staging-shop"],
   ]);
   expect(() => deletedIn("staging", "shop")).toThrow("must be in the list");

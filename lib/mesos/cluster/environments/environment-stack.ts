@@ -1,3 +1,5 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { App, DefaultTokenResolver, StringConcat, TerraformStack, Tokenization } from "cdktf";
 import { ValidationError } from "../../../errors";
@@ -20,7 +22,7 @@ export class EnvironmentStack extends TerraformStack {
         `the environment ${name} has the name of a stack; rename one of them`,
       );
     super(app, name);
-    this.node.addValidation({ validate: () => stateProblems(this, production) });
+    this.node.addValidation({ validate: () => [...stateProblems(this, production), ...lostStates(this)] });
     // cdktf lists the stacks before it calls anything of them.
     const synth = app.synth.bind(app);
     app.synth = () => {
@@ -66,6 +68,20 @@ export function stateSettings(stack: TerraformStack): Settings {
     backend: Object.fromEntries(backends) as Record<string, Block>,
     cloud: overrides.cloud ?? own.cloud,
   };
+}
+
+/** After a synth, cdktf deletes the folders of all other stacks. The local states of workspaces are in them. */
+function lostStates(stack: TerraformStack): string[] {
+  const stacks = join(App.of(stack).outdir, "stacks");
+  const others = existsSync(stacks) ? readdirSync(stacks).filter((name) => name !== stack.node.id) : [];
+  return others
+    .map((name) => join(stacks, name, "terraform.tfstate.d"))
+    .filter((folder) => existsSync(folder) && readdirSync(folder).length > 0)
+    .map(
+      (folder) =>
+        `cdktf would delete the states of the workspaces in ${relative(".", folder)}; ` +
+        "move them to a remote backend, or delete the workspaces and use environments instead",
+    );
 }
 
 function stateProblems(stack: TerraformStack, production: TerraformStack): string[] {
