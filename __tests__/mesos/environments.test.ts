@@ -1,12 +1,13 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { LocalBackend, S3Backend, TerraformStack, TerraformVariable, Testing } from "cdktf";
+import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable, Testing } from "cdktf";
 import {
   ComposeApplication,
   Environment,
   HostCluster,
   type IMesosCluster,
+  MesosCluster,
   MesosJob,
   MesosTask,
   type MesosTaskProps,
@@ -15,6 +16,7 @@ import {
   Volume,
   VolumeBackup,
 } from "../../lib";
+import { environmentFiles } from "../../lib/compose/environment-files";
 import { ENVIRONMENT_VARIABLE, environmentOf, NAMED_VARIABLE } from "../../lib/contracts/environment-format";
 import { metadataOf, type Template } from "../../client/stacks/template";
 import { withKnownImages } from "../compose/known-images";
@@ -96,6 +98,15 @@ describe("the choice of an environment", () => {
     );
     process.env[ENVIRONMENT_VARIABLE] = "stagign";
     expect(() => program([])).toThrow(/must be one of production, staging, pr-\*, got "stagign"/);
+  });
+
+  it("writes no stack of production if the variable names one, and the program has no Environment", () => {
+    process.env[ENVIRONMENT_VARIABLE] = "staging";
+    const app = Testing.app({ outdir: writeProject({}) });
+    hosts(new TerraformStack(app, "blog"));
+
+    expect(() => app.synth()).toThrow(/"staging", but the program has no Environment/);
+    expect(fs.existsSync(join(app.outdir, "stacks/blog/cdk.tf.json"))).toBe(false);
   });
 
   it("refuses two at once, and a long name of a preview", () => {
@@ -252,6 +263,19 @@ describe("an environment on production's cluster", () => {
     );
   });
 
+  it("cannot mount production's volume by its id", () => {
+    const [staging, production] = [program(["staging"]), program([])];
+    const imported = MesosCluster.fromCluster(
+      new TerraformStack(production.stack.node.root, "tasks"),
+      "Mesos",
+      production.cluster,
+    );
+
+    expect(() => Volume.fromId(staging.cluster, "data@agent-1")).toThrow(/'volumeId' must .* of staging/);
+    expect(Volume.fromId(staging.cluster, "staging-data@agent-1").volumeName).toBe("staging-data");
+    expect(Volume.fromId(imported, "data@agent-1").volumeName).toBe("data");
+  });
+
   it("refuses a value of production's stack", () => {
     const { task, production, synth } = program(["staging"]);
     task({ environment: { NAME: new TerraformVariable(production, "name", {}).stringValue } });
@@ -291,6 +315,14 @@ describe("an environment on production's cluster", () => {
     expect(same.synth).toThrow(/a state of its own/);
     expect(local.synth).toThrow(/a remote state if production has one/);
   });
+
+  it("refuses a synth after which cdktf would delete the local state of a workspace", () => {
+    const { production, synth } = program(["staging"]);
+    const folder = join(App.of(production).outdir, "stacks", production.node.id, "terraform.tfstate.d/test");
+    fs.mkdirSync(folder, { recursive: true });
+
+    expect(synth).toThrow(/would delete the states of the workspaces/);
+  });
 });
 
 it("an environment with a cluster of its own keeps its names and its routes", () => {
@@ -313,9 +345,12 @@ services:
     env_file: [web.env]
     environment: { PASSWORD: "\${PASSWORD:?}", SITE: "https://\${CDKTF_MESOS_ENVIRONMENT}.example.com" }
     secrets: [key]
+    configs: [variables]
     volumes: ["./.env:/app/.env:ro", "./settings:/settings:ro"]
 secrets:
   key: { file: ./key.txt }
+configs:
+  variables: { file: ./web.env }
 `,
     Dockerfile: "FROM scratch\n",
     ".dockerignore": "*\n",
@@ -348,6 +383,7 @@ secrets:
     ["pr-7", "pr", "pr-7-blog-web"],
   ])("in %s gets only its own secrets", (name, group, taskName) => {
     const all = {
+      "settings/.env.production": "NAMED=named-of-production",
       ...secretsOf("production", ""),
       ...secretsOf("staging", ".staging"),
       ...secretsOf("pr", ".pr"),
@@ -375,6 +411,31 @@ secrets:
     expect(() => declare("staging", secretsOf("production", ""))).toThrow(/no file ".*\/\.env\.staging"/);
   });
 
+  it("needs its own copy of an optional env_file that production has", () => {
+    const compose = "services: { web: { build: ., env_file: [{ path: web.env, required: false }] } }";
+
+    expect(() => declare("staging", { "compose.yaml": compose })).not.toThrow();
+    expect(() => declare("staging", { "compose.yaml": compose, "web.env": "A=1" })).toThrow(
+      /web\.env\.staging/,
+    );
+  });
+
+  it("does not build production's files into its image, unless .dockerignore asks for them", () => {
+    const build = (ignored: string) => () =>
+      declare("staging", { ...secretsOf("staging", ".staging"), "key.txt": "a", ".dockerignore": ignored });
+
+    expect(build(".env")).toThrow(/must not have production's .*key\.txt/);
+    expect(build("key.txt")).not.toThrow();
+    expect(build("!key.txt")).not.toThrow();
+  });
+
+  it("does not take production's files for its own because of their folder's name", () => {
+    const files = environmentFiles(program(["staging"]).stack, "/code/deploy", "/code/staging-tools");
+    const paths = ["../staging-tools/.env", "../staging-tools/staging.env", "staging/.env"];
+
+    expect(paths.map((path) => files?.ownFile(path))).toEqual([`${paths[0]}.staging`, paths[1], paths[2]]);
+  });
+
   it("is refused in production's stack, where it would read production's secrets", () => {
     expect(() => declare("staging", {}, true)).toThrow(/would read production's secrets/);
   });
@@ -391,6 +452,7 @@ describe("an image from a folder", () => {
   });
 
   it("does not take production's .env into another environment", () => {
-    expect(() => tagOf("staging", { ".env": "A=1" })).toThrow(/must not have production's/);
+    for (const file of [".env", ".env.production"])
+      expect(() => tagOf("staging", { [file]: "A=1" })).toThrow(/must not have production's/);
   });
 });
