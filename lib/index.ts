@@ -53,7 +53,12 @@ export { FolderImageOptions, TaskImage } from "./mesos/workloads/images/task-ima
 export { ImageStore } from "./mesos/workloads/images/image-store";
 export { TaskLink, TaskLinkOptions } from "./mesos/workloads/task-properties/task-link";
 export { RouteCertificate } from "./mesos/workloads/task-properties/route-certificate";
-export { PathMatch, RouteRedirect, TaskRoute } from "./mesos/workloads/task-properties/task-route";
+export {
+  PathMatch,
+  RouteRateLimit,
+  RouteRedirect,
+  TaskRoute,
+} from "./mesos/workloads/task-properties/task-route";
 export { ITaskRole } from "./mesos/workloads/task-properties/i-task-role";
 export { StatementEffect, TaskRoleStatement } from "./mesos/workloads/roles/policy-statement";
 export { TaskRole } from "./mesos/workloads/roles/task-role";

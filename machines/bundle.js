@@ -157,6 +157,7 @@ if (require.main === module) {
         upload: "machines/agent/uploads/main.ts",
         copy: "machines/agent/copy/main.ts",
         "stored-data": "machines/agent/stored-data/main.ts",
+        "request-log": "machines/agent/request-log/main.ts",
       },
       join(folder, "../../machine/upload-bundle"),
       true,

@@ -27,6 +27,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["stop", "cluster", "Stop services"],
     ["start", "cluster", "Start stopped services"],
     ["kill", "cluster", "Send a signal to services"],
+    ["traffic", "cluster", "Block addresses, or turn maintenance on for a service"],
     ["connect", "cluster", "Forward a local port to a service"],
     ["images", "cluster", "List the versions of your container images"],
     ["releases", "cluster", "List who has deployed or changed what, and when"],
@@ -44,6 +45,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
   ],
   Monitoring: [
     ["events", "cluster", "Print what has started, ended or failed, and why"],
+    ["requests", "cluster", "Search or follow the log of web requests"],
     ["health", "cluster", "Request each health check from inside the cluster"],
     ["alerts", "cluster", "List the alerts, or send a test message"],
     ["silence", "cluster", "Pause the messages about alerts"],

@@ -2,6 +2,7 @@
 import type { History } from "./release-format";
 import type { Owner } from "./requests/deploys";
 import type { Scale } from "./scale-format";
+import type { TrafficRule } from "./traffic-rules";
 
 /** On a master, it has a file with a `HandOver` for each service and job, until a deploy installs that. */
 export const HAND_OVER_FOLDER = "/var/lib/cdktf-mesos/hand-over";
@@ -29,6 +30,8 @@ export interface HandOver {
   readonly routes?: string;
   /** Only in a record whose name begins with `HISTORY_PREFIX`. That has nothing else. */
   readonly history?: History;
+  /** Only in a record whose name begins with `RULES_PREFIX`. That has nothing else. */
+  readonly trafficRules?: readonly TrafficRule[];
   readonly service?: {
     /** By the names of their replicas. */
     readonly completions: Readonly<Record<string, Completion | undefined>>;

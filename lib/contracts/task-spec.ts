@@ -176,6 +176,14 @@ export interface RouteSpec {
   readonly chain?: string;
   /** Whether a public authority can issue a certificate for its host name. */
   readonly isPublic: boolean;
+  /** A limit's `path` has no final slash, and is absent if it is for the whole route. */
+  readonly rateLimits?: readonly {
+    readonly requests: number;
+    readonly periodSec: number;
+    readonly path?: string;
+  }[];
+  readonly responseTimeoutSec?: number;
+  readonly requestLog?: false;
   /** Whether it has any of the following, which the router's `extended.jq` completes. */
   readonly isExtended?: true;
   readonly pathMatch?: string;

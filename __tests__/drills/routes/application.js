@@ -1,7 +1,7 @@
 /**
  * A web application as unkind as a real one: it needs seconds to start, and ends at once on SIGTERM.
  *
- * `/rows` adds a row to the database and returns their number. Every other path returns the version and what the router has added.
+ * `/rows` adds a row to the database and returns their number, and `/fail` fails. Every other path returns the version and what the router has added.
  */
 const http = require("node:http");
 const net = require("node:net");
@@ -33,6 +33,7 @@ const server = http.createServer((request, response) => {
   const { url, headers } = request;
   if (VERSION === "bad") return void response.writeHead(500).end("bad");
   if (url === "/health") return void response.end("healthy");
+  if (url.startsWith("/fail")) return void response.writeHead(500).end("failed");
   if (url === "/rows") return addRow(response);
   const answer = () =>
     response.end(`${VERSION} ${headers["x-forwarded-proto"]} ${headers["x-forwarded-for"]}`);

@@ -24,6 +24,12 @@ export const NAMES = {
 /** URL of the application that the drills change. */
 export const NOTES = `https://${NAMES.notes}/`;
 
+/** The limit for each client of `notes`. */
+export const LOGIN_LIMIT = { path: "/login", requests: 10, periodSec: 300 };
+
+/** The size of each agent's log of requests. */
+export const LOG_MIB = 8;
+
 /** The address that the agents share, to which all names point. */
 export const SHARED_ADDRESS = "192.168.1.100";
 

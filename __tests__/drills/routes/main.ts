@@ -10,7 +10,15 @@ import {
 } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { work } from "../jobs/work";
-import { AUTHORITY, AUTHORITY_PORT, type Declared, NAMES, SHARED_ADDRESS } from "./declared";
+import {
+  AUTHORITY,
+  AUTHORITY_PORT,
+  type Declared,
+  LOG_MIB,
+  LOGIN_LIMIT,
+  NAMES,
+  SHARED_ADDRESS,
+} from "./declared";
 import { databaseTask, notesTask } from "./notes-tasks";
 
 /** One stack on hosts of your own: two applications with a name each, and their database. */
@@ -23,6 +31,7 @@ function main(): void {
       cidrs: ["0.0.0.0/0"],
       acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
       sharedAddress: SHARED_ADDRESS,
+      requestLogMiB: LOG_MIB,
     },
   });
   if (declared.jobSchedule === undefined) addDatabase(cluster, declared);
@@ -45,7 +54,7 @@ function main(): void {
     ...notesTask(cluster, "notes", version, port),
     replicas,
     links,
-    routes: [route, ...(moreRoutes ? more : [])],
+    routes: [{ ...route, rateLimits: [LOGIN_LIMIT] }, ...(moreRoutes ? more : [])],
     updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
     startTimeoutSec: version === "bad" ? 30 : undefined,
   });

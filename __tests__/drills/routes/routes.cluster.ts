@@ -11,6 +11,7 @@ import { NAMES, NOTES, SHARED_ADDRESS } from "./declared";
 import { ROUTE_EVENTS, type RouteEvent } from "./events";
 import { Load } from "./load";
 import { RoutedStack } from "./routed-stack";
+import { TRAFFIC_DRILLS } from "./traffic";
 
 describeCluster(
   {
@@ -38,6 +39,7 @@ describeCluster(
       takePort,
       { beforeDeploy: true },
     );
+    drill.each(TRAFFIC_DRILLS);
     drill.each(ROUTE_EVENTS.map(underLoad));
     drill(
       "route-requests",

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import * as tls from "node:tls";
+import { keyOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import type { Machine } from "../../../machines/agent/machine";
 import { askHaproxy } from "../../../machines/agent/routes";
 import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
@@ -15,6 +16,7 @@ import {
   REPLICAS,
   ROUTES,
   rowsOfLines,
+  TRAFFIC_RULES,
 } from "../../../machines/runtime/feed/route-tables";
 import type { Finished } from "../../../machines/runtime/system/ports";
 import type { PrivateNetwork } from "./private-network";
@@ -62,6 +64,15 @@ export class RunningRouter {
   use(copies: readonly string[], holds: Record<string, Hold> = {}): Promise<void> {
     this.tables = this.tables.with(HOLDS, new Map(Object.entries(holds)));
     return this.apply(REPLICAS, copies.join("\n"));
+  }
+
+  /** Gives it blocks and maintenance. */
+  rule(...rules: Omit<TrafficRule, "time">[]): Promise<void> {
+    this.tables = this.tables.with(
+      TRAFFIC_RULES,
+      new Map(rules.map((one) => [keyOf(one), { ...one, time: 1 }])),
+    );
+    return this.follower?.apply(this.tables) ?? this.restart();
   }
 
   /** Gives it lines of certificates. A new follower uses them without a pause. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { findOrigin } from "../../new-project/packages";
 
 /** The bundle of a folder of `machines/agent` that a command sends to agents. It comes with the library. */
-export function agentProgramFile(name: "copy" | "stored-data"): string {
+export function agentProgramFile(name: "copy" | "stored-data" | "request-log"): string {
   const { library } = findOrigin();
   const bundler = join(library, "machines/bundle.js");
   const built = existsSync(bundler)

@@ -24,6 +24,8 @@ import {
   routeTable,
 } from "../../../client/cluster/routes";
 import { scaleRemarks } from "../../../client/cluster/scales";
+import { askRules, ruleRemarks } from "../../../client/cluster/traffic-rules";
+import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { storageFaults } from "../../../client/cluster/volumes/storage-faults";
 import {
   askVolumes,
@@ -81,6 +83,7 @@ and it shows agents by their addresses instead of their names.
   refused          of a service's first replica: the undeclared connections that
                    the service has tried in the last hour, each with its fix
   routes           its routes, with their responses and times
+  traffic          its maintenance and the blocks, as in traffic --json
   published_ports  each with port, protocol, taskPort, cidrs, and copies (the
                    number of replicas that get new connections)
   volumes          each with name, path, subPath, state (ok, no-disk, no-data,
@@ -146,13 +149,14 @@ function addressLegend(cluster: DeployedCluster): string {
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
   const all = await askAllReplicas(cluster);
   const replicas = inScope(cluster, all);
-  const [volumes, faults, routers, { jobs }, machines, reboots] = await Promise.all([
+  const [volumes, faults, routers, { jobs }, machines, reboots, rules] = await Promise.all([
     askVolumes(cluster),
     storageFaults(cluster, replicas),
     askRouters(cluster, replicas),
     askJobs(cluster),
     json ? [] : machineRemarks(cluster, replicas),
     json ? [] : rebootRemarks(cluster),
+    currentRules(cluster, replicas),
   ]);
   if (json) faults.forEach((fault) => warn(fault));
   const [routes, ports] = [routeStates(routers), portStates(routers)];
@@ -166,6 +170,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     ...protectionRemarks(replicas),
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),
+    ...ruleRemarks(rules),
     ...jobRemarks(jobs),
     ...reboots,
     ...outdatedLines(cluster),
@@ -173,7 +178,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   ];
   return {
     lines: json
-      ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports)))]
+      ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports, rules)))]
       : statusLines(
           WORDS === TERMINAL_WORDS && faults.length > 0 ? FAULT_WORDS : WORDS,
           WORDS === SCRIPT_WORDS ? replicas : withAgentNames(cluster, replicas),
@@ -185,6 +190,15 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
         ),
     ok: isAllHealthy && faults.length === 0,
   };
+}
+
+/** A launcher of an earlier version has none. */
+async function currentRules(
+  cluster: DeployedCluster,
+  replicas: readonly ReplicaStatus[],
+): Promise<readonly TrafficRule[]> {
+  if (!replicas.some(({ routed }) => routed)) return [];
+  return (await askRules(cluster).catch(() => undefined))?.current ?? [];
 }
 
 async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
@@ -218,7 +232,11 @@ function withStates(
   seen: readonly SeenVolume[],
   routes: readonly RouteState[],
   ports: readonly PortState[],
+  rules: readonly TrafficRule[],
 ): object {
+  const own = rules.filter(({ kind, target }) =>
+    kind === "block" ? replica.routed : target === replica.service,
+  );
   const published = ports.filter(({ task }) => task === replica.service);
   const volumes = replica.volumes?.map((one) => ({
     ...one,
@@ -228,6 +246,7 @@ function withStates(
     ...replica,
     volumes,
     routes: replica.routed && routes.filter(({ task }) => task === replica.service),
+    traffic: own.length > 0 ? own : undefined,
     published_ports: published.length > 0 ? published : undefined,
   };
 }

@@ -1,4 +1,4 @@
-/** Passes the records that only masters hold to new ones: the runs of jobs, completions, stops, scales, pins and releases. */
+/** Passes the records that only masters hold to new ones: the runs of jobs, completions, stops, scales, pins, releases, blocks and maintenance. */
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -15,6 +15,7 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
+import { RULES_PREFIX } from "../../../lib/contracts/traffic-rules";
 
 /** Records on this computer, while no master has them. */
 interface Saved {
@@ -26,7 +27,7 @@ interface Saved {
 }
 
 const LOST =
-  "no old master answers, so its records are lost: completed and stopped services start again, scales end, and jobs wait for their " +
+  "no old master answers, so its records are lost: completed and stopped services start again, scales, blocks and maintenance end, and jobs wait for their " +
   "next time. Tags lose their digests; if you have pulled any, run deploy --pull afterwards";
 
 /** Each line of its input has a name and the record. */
@@ -115,7 +116,9 @@ async function sendRecords(cluster: DeployedCluster, records: readonly HandOver[
         `the master ${host} has not taken the records of the services and jobs: ${stderr}; run npx ${COMMAND} replace again`,
       );
   }
-  return [...lines.keys()].filter((name) => !name.startsWith(HISTORY_PREFIX));
+  return [...lines.keys()].filter(
+    (name) => !name.startsWith(HISTORY_PREFIX) && !name.startsWith(RULES_PREFIX),
+  );
 }
 
 function idsOf({ masters, instanceIds }: DeployedCluster): string[] {

@@ -147,6 +147,9 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
     ...routes.flatMap((route, index): Entry[] => {
       const path = route.path?.startsWith(HIDDEN) ? ` (route ${index + 1})` : route.path;
       const title = `${route.host ?? "*"}${path ?? ""}`;
+      const limits = route.rateLimits
+        ?.map((one) => `${one.requests} in ${one.periodSec} s${one.path ? ` at ${one.path}` : ""}`)
+        .join(" and ");
       return [
         member(title),
         [title, "number", route.port, { part: "port" }],
@@ -155,6 +158,9 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
         [title, "name", route.redirectTo, { part: "redirectTo" }],
         [title, "name", route.cidrs?.join(" "), { part: "cidrs", access: "networks" }],
         [title, "name", route.certificate, { part: "certificate" }],
+        [title, "name", limits, { part: "rateLimits" }],
+        [title, "number", route.responseTimeoutSec, { part: "responseTimeoutSec" }],
+        [title, "name", route.requestLog === false ? "off" : undefined, { part: "requestLog" }],
         [
           title,
           "name",

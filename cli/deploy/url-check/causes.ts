@@ -1,6 +1,7 @@
 /** Finds out why a URL does not work from this computer. */
 import { BlockList, isIPv4 } from "node:net";
 import { NO_ROUTE_HEADER, REPLICAS_HEADER, STATE_PATH } from "../../../lib/contracts/router";
+import { MAINTENANCE_HEADER } from "../../../lib/contracts/traffic-rules";
 import type { Network, Reply } from "./network";
 import { isLimited, type Page, type Site } from "./site";
 
@@ -78,7 +79,10 @@ async function answerCauses({ status = 0, text }: Reply, site: Site): Promise<st
   }
   if (status === 404 && hasHeader(text, NO_ROUTE_HEADER))
     return [`The router does not have this route (status 404); see ${STATUS}.`];
-  return status >= 500 ? [`It answers with status ${status}; see ${STATUS}, and the service's logs.`] : [];
+  // Maintenance is on purpose.
+  return status >= 500 && !hasHeader(text, MAINTENANCE_HEADER)
+    ? [`It answers with status ${status}; see ${STATUS}, and the service's logs.`]
+    : [];
 }
 
 async function dnsCauses(

@@ -120,6 +120,7 @@ function effectOf(route: Answer, target: string | undefined): string {
     route.pathMatch === PathMatch.EXACT && "only this path",
     route.htpasswd && "with a login",
     route.cidrs && "only for some networks",
+    route.rateLimits && "limits requests",
     route.taskPath && "changes the path",
     route.redirects && "redirects some URLs",
     (route.requestHeaders ?? route.responseHeaders) && "sets headers",

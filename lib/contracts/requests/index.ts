@@ -6,6 +6,7 @@ import type { ImageStoreRequests } from "./image-store";
 import type { ReleaseRequests } from "./releases";
 import type { ReportRequests } from "./reports";
 import type { RunOnceRequests } from "./run-once";
+import type { TrafficRequests } from "./traffic";
 import type { WaitRequests } from "./waits";
 
 /** The requests by their names. Each has `params`, a `result`, and optionally the `event` that it sends while it runs. */
@@ -17,6 +18,7 @@ export type Requests = AgentRequests &
   ReportRequests &
   RunOnceRequests &
   ImageStoreRequests &
+  TrafficRequests &
   WaitRequests;
 
 /** The name of a request. */

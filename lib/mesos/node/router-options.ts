@@ -71,4 +71,22 @@ export interface RouterOptions {
    * @default - none: clients use the addresses of the agents
    */
   readonly sharedAddress?: string;
+  /**
+   * Whether each agent keeps a log of its requests, which the command `requests` searches. To turn it off also deletes it.
+   *
+   * @default true
+   */
+  readonly requestLog?: boolean;
+  /**
+   * Days for which the log keeps a request, from 1 to 365.
+   *
+   * @default 7
+   */
+  readonly requestLogDays?: number;
+  /**
+   * Size of the log on each agent in MiB, from 8 to 100,000. The oldest lines go first. A request takes about 250 bytes.
+   *
+   * @default 500
+   */
+  readonly requestLogMiB?: number;
 }

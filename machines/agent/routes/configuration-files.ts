@@ -32,12 +32,13 @@ export class ConfigurationFiles {
     const { files, paths, options, keys, secret } = this.router;
     const routes = orderedRoutes(services, options);
     const list = await writeCertificates(this.router, routes, certificates);
-    const { trustedProxies = [], routeCidrs } = options;
+    const { trustedProxies = [], routeCidrs, requestLog } = options;
     const around = {
       id: "@ID@",
       paths,
       trustedProxies,
       routeCidrs,
+      requestLog,
       thumbprint: keys.thumbprint,
       certified: new Set(list.keys()),
     };

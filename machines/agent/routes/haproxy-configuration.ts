@@ -5,6 +5,15 @@
  */
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
+import {
+  ACME_CHALLENGE,
+  admission,
+  limits,
+  limitTables,
+  logging,
+  maintenance,
+  VERDICT,
+} from "./haproxy-traffic";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
 import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
@@ -15,6 +24,7 @@ export interface ProxySettings {
   readonly paths: RouterPaths;
   readonly trustedProxies: readonly string[];
   readonly routeCidrs?: readonly string[];
+  readonly requestLog?: boolean;
   /** Of the account with which the masters order certificates. */
   readonly thumbprint: string;
   /** The hosts that have a certificate. */
@@ -38,6 +48,9 @@ const FORWARDED = `  http-request del-header Forwarded
 /** Behind Traefik or nginx-proxy, a visitor cannot send these headers, so applications believe them. */
 const DROP_CLAIMS =
   "  http-request del-header '^x-(original-uri|forwarded-(ssl|prefix|server|uri|method|tls-client-cert(-info)?))$' -m reg";
+
+/** An application might read another name in it than the router does. */
+const DENY_ODD_HOSTS = "  http-request deny deny_status 400 if { req.fhdr(host) -m sub , @ / }";
 
 const NO_ROUTE = `  default_backend none
 
@@ -67,9 +80,13 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
       routes.some(({ users }) => users !== undefined),
     ),
     ...routes.flatMap(userList),
+    ...routes.flatMap(limitTables),
     frontend(around),
+    ...logging(around.requestLog === false ? undefined : around.paths.logSocket),
     ...proxies(around.trustedProxies),
+    DENY_ODD_HOSTS,
     FORWARDED,
+    VERDICT,
     ...challenges(routes, around.thumbprint),
     ...ambiguousPaths(routes),
     ...strangers(around.routeCidrs),
@@ -77,7 +94,9 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     NO_ROUTE,
     ...routes.flatMap((route, index) => [
       `\nbackend ${backendName(route, index)}`,
+      ...admission(route),
       ...guards(route, index, around.certified.has(route.host)),
+      ...maintenance(route),
       ...changes(route),
       ...answers(route),
     ]),
@@ -129,13 +148,12 @@ frontend web
   bind :443 ssl crt-list ${paths.certificateList} alpn h2,http/1.1
   acl closes lua.closes -m str yes
   acl own path ${HEALTH_PATH} ${STATE_PATH}
+  http-request set-log-level silent if own
   # the replicas may have changed while this process started, so its first request looks too
   http-request set-var(proc.replicas) lua.follow if !{ var(proc.replicas) -m found } || { stopping } || { path ${STATE_PATH} }
   http-request return status 503 content-type text/plain string "This router closes.\\n" ${NAME_REPLICAS} if own closes
   http-request return status 200 content-type text/plain lf-string "%[lua.checked]\\n" if { path ${HEALTH_PATH} }
   http-request return status 200 content-type text/plain lf-string "router ${id} %[lua.state]\\n" hdr ${CONFIGURATION_HEADER} ${id} ${NAME_REPLICAS} if { path ${STATE_PATH} }
-  # an application might read another name in it than the router does
-  http-request deny deny_status 400 if { req.fhdr(host) -m sub , @ / }
   http-request disable-l7-retry unless METH_GET or METH_HEAD
   http-request set-var(txn.host) req.hdr(host),field(1,:),lower,regsub('[.]$','')
   http-request set-var(txn.wildcard) var(txn.host),regsub('^[^.]+','*')
@@ -155,7 +173,8 @@ function proxies(trusted: readonly string[]): string[] {
   return [
     ...acl("proxy src", trusted),
     `${DROP_CLAIMS} unless proxy`,
-    "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1) if proxy",
+    // All IPv4 addresses in the form of IPv6 are in one /64, and so would share a limit.
+    "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1),regsub(^::ffff:,),ipmask(32,128) if proxy",
     "  http-request set-var(txn.scheme) str(https) if proxy { req.hdr(x-forwarded-proto) -i https }",
   ];
 }
@@ -169,7 +188,7 @@ function challenges(routes: readonly Route[], thumbprint: string): string[] {
   return [
     ...acl("ordered var(txn.host) -m str", unique(hosts)),
     `  http-request return status 200 content-type text/plain lf-string %[path,field(4,/)].${thumbprint}` +
-      " if ordered { path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }",
+      ` if ordered ${ACME_CHALLENGE}`,
   ];
 }
 
@@ -180,7 +199,8 @@ function ambiguousPaths(routes: readonly Route[]): string[] {
     "!{ path,url_dec -m found }",
     "{ path -m sub %00 '#' }",
   ];
-  const divided = new Set(routes.filter(({ path }) => path !== "").map(({ host }) => host));
+  const hasPath = (route: Route) => route.path !== "" || route.rateLimits?.some(({ path }) => path);
+  const divided = new Set(routes.filter(hasPath).map(({ host }) => host));
   return unique(routes.filter((route) => isGuarded(route) && divided.has(route.host)).map(hostTest)).map(
     (host) => `  http-request deny deny_status 400 if ${tests.map((test) => host + test).join(" || ")}`,
   );
@@ -218,6 +238,8 @@ function* guards(route: Route, index: number, isCertified: boolean): Iterable<st
   // Before the certificate has come, visitors would see a warning. But a password must not be sent in clear text even then.
   if (certificate !== "none" && (login !== undefined || (isCertified && redirectTo === undefined)))
     yield "  http-request redirect prefix https://%[var(txn.host)] code 308 unless { var(txn.scheme) -m str https }";
+  // Before the login, so that they limit guesses too.
+  yield* limits(route, index);
   if (route.users !== undefined) return yield* userCheck(route, index, quoted(titleOf(route)));
   if (login === undefined) return;
   const isLoggedIn = `{ req.fhdr(authorization),word(2,' '),sha2(256),hex -i ${login} }`;
@@ -249,8 +271,8 @@ function* acl(nameAndTest: string, values: readonly string[]): Iterable<string> 
     yield `  acl ${nameAndTest} ${values.slice(from, from + VALUES_PER_LINE).join(" ")}`;
 }
 
-function isGuarded({ cidrs, login }: Route): boolean {
-  return cidrs !== undefined || login !== undefined;
+function isGuarded({ cidrs, login, rateLimits }: Route): boolean {
+  return (cidrs ?? login ?? rateLimits) !== undefined;
 }
 
 function unique(texts: readonly string[]): string[] {

@@ -1,10 +1,13 @@
 import { get, type RequestOptions } from "http";
 import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
+import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
+import { keepRequestLog } from "../request-log";
 import type { HaproxyState } from "./haproxy";
 import { routerPaths, STATE_PATH } from "./paths";
 import { requestCounts, withoutRequests } from "./requests";
+import { openRouter } from "./router";
 import { RoutesFollower } from "./routes-follower";
 import { CONFIGURATION_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
@@ -28,10 +31,12 @@ export function followRoutes(machine: Machine): void {
   const count = async (services: readonly string[]) =>
     requestCounts((await machine.processes.run("curl", statistics)).stdout, services);
   const drains = new Drains(machine.clock, (all) => withoutRequests(machine, all));
-  followFeed(machine, "routes", [(_, wake) => new RoutesFollower(machine, wake, ask)], undefined, {
-    count,
-    drains,
-  });
+  // The log comes first, so that it knows a replica before that gets a request.
+  const followers: StartFollower[] = [
+    () => keepRequestLog(openRouter(machine)),
+    (_, wake) => new RoutesFollower(machine, wake, ask),
+  ];
+  followFeed(machine, "routes", followers, undefined, { count, drains });
 }
 
 /** Undefined if nothing answers, or another program does. */

@@ -5,6 +5,7 @@ export function routerPaths(root: string) {
   return {
     lua: `${root}/opt/cdktf-mesos/router/lib/copies.lua`,
     logins: `${root}/opt/cdktf-mesos/router/lib/logins.lua`,
+    logReceiver: `${root}/opt/cdktf-mesos/router/bin/receive-log`,
     settings: `${root}/etc/cdktf-mesos/router/settings.json`,
     secret: `${root}/etc/cdktf-mesos/router/secret`,
     /** Outlasts a reboot. */
@@ -15,6 +16,8 @@ export function routerPaths(root: string) {
     state: `${run}/state`,
     /** Exists while HAProxy is being stopped. */
     closes: `${run}/closes`,
+    /** HAProxy sends a line for each request there. */
+    logSocket: `${run}/log.sock`,
     /** Only root may enter it. */
     private: own,
     routes: `${own}/routes`,

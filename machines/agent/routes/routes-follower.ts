@@ -5,6 +5,7 @@ import {
   REPLICAS,
   ROUTES,
   rowsOfLines,
+  TRAFFIC_RULES,
 } from "../../runtime/feed/route-tables";
 import type { Rows, Tables } from "../../runtime/feed/table";
 import { idOf } from "../../runtime/router/encryption";
@@ -18,6 +19,7 @@ import { type ForwardedPort, forwardedPorts } from "./port-rules";
 import { PublishedPorts } from "./published-ports";
 import { openRouter, type Router } from "./router";
 import { SavedTables } from "./saved-tables";
+import { Verdicts } from "./verdicts";
 
 /** HAProxy reads these files as a user of its own. */
 const READABLE = 0o644;
@@ -36,6 +38,7 @@ export class RoutesFollower implements Follower {
   private readonly kernel: PublishedPorts;
   private readonly saved: SavedTables;
   private readonly holds = new HoldLines();
+  private readonly verdicts: Verdicts;
   /** Used in place of the tables that no master has sent yet. */
   private restored?: Tables;
   /** The tables from which the fields below were made. */
@@ -44,6 +47,7 @@ export class RoutesFollower implements Follower {
   private wanted: Wanted;
   private ports: readonly ForwardedPort[] = [];
   private replicasId = "";
+  private writtenVerdicts = "";
 
   constructor(
     machine: Machine,
@@ -56,6 +60,7 @@ export class RoutesFollower implements Follower {
     this.routes = rowsOfLines(router.files.read(router.paths.routes) ?? "");
     this.wanted = { lines: "", services: [], certificates: storeCertificates(router, ""), packages: "" };
     this.saved = new SavedTables(router);
+    this.verdicts = new Verdicts(router.clock, this.saved, wake);
     router.clock.after(MASTERS_SEC, () => this.restore());
     this.followPackages();
   }
@@ -65,7 +70,12 @@ export class RoutesFollower implements Follower {
     const [routes, replicas] = [tables.get(ROUTES), tables.get(REPLICAS)];
     if (routes === undefined || replicas === undefined) return;
     const holds = tables.get(HOLDS);
-    if (replicas !== this.tables?.get(REPLICAS) || holds !== this.tables?.get(HOLDS))
+    this.verdicts.update(tables.get(TRAFFIC_RULES));
+    if (
+      this.verdicts.lines !== this.writtenVerdicts ||
+      replicas !== this.tables?.get(REPLICAS) ||
+      holds !== this.tables?.get(HOLDS)
+    )
       this.writeReplicas(replicas, holds);
     // This comes first, so that neither a slow reload nor a failure keeps requests going to a replica that ends.
     if (this.routes.size > 0) await this.haproxy.use(this.replicasId);
@@ -96,10 +106,11 @@ export class RoutesFollower implements Follower {
 
   private writeReplicas(replicas: Rows<string>, holds?: Rows<Hold>): void {
     const { clock, files, paths, secret } = this.router;
-    const text = textOfRows(replicas) + this.holds.of(holds, clock.now());
+    const text = textOfRows(replicas) + this.holds.of(holds, clock.now()) + this.verdicts.lines;
     files.write(paths.replicas, text, READABLE);
     this.replicasId = idOf(secret, text);
     files.write(paths.state, `${Math.floor(clock.now())} ${this.replicasId}\n`, READABLE);
+    this.writtenVerdicts = this.verdicts.lines;
   }
 
   private takeRoutes(published: Rows<string>, replicas: Rows<string>): void {

@@ -1,5 +1,7 @@
-import { REPLICAS, ROUTES, rowsOfLines } from "../../runtime/feed/route-tables";
+import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { REPLICAS, ROUTES, rowsOfLines, TRAFFIC_RULES } from "../../runtime/feed/route-tables";
 import { type Rows, Tables } from "../../runtime/feed/table";
+import { parseJson } from "../../runtime/model/definition";
 import { decrypt, encrypt } from "../../runtime/router/encryption";
 import { textOfRows } from "../../runtime/router/routes";
 import type { Router } from "./router";
@@ -38,6 +40,15 @@ export class SavedTables {
     this.write(ROUTES, routes, true);
     this.write(REPLICAS, textOfRows(replicas), true);
     if (!this.isStamping) this.stamp();
+  }
+
+  /** The last blocks and maintenance, however old. To keep them for too long does less harm than to end them by mistake. */
+  public readRules(): TrafficRule[] {
+    return parseJson<TrafficRule[]>(this.router.files.read(`${this.folder}/${TRAFFIC_RULES}`)) ?? [];
+  }
+
+  public saveRules(rules: readonly TrafficRule[]): void {
+    this.write(TRAFFIC_RULES, JSON.stringify(rules), false);
   }
 
   private stamp(): void {

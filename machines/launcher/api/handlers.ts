@@ -35,6 +35,7 @@ import { declareAliases } from "../names/publisher";
 import { RELEASE_HANDLERS } from "../releases/requests";
 import { checkScale, scaleServices } from "../scaling/commands";
 import { nodeLargeFiles } from "../system/large-files";
+import { TRAFFIC_HANDLERS } from "../traffic/requests";
 import { UPDATE_HANDLERS } from "../updates/requests";
 import type { Handlers } from "./handler";
 
@@ -83,6 +84,7 @@ export const HANDLERS: Handlers<Requests> = {
   "run-once": runOnce,
   scale: scaleServices,
   "set-image": setImage,
+  ...TRAFFIC_HANDLERS,
   // reports and logs
   "backup-jobs": backupJobs,
   declarations: listDeclarations,

@@ -19,6 +19,7 @@ import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
 import { VolumeRoom } from "../services/volume-room";
+import { TrafficRules } from "../traffic/keeper";
 import { UpdateWatch } from "../updates/watch";
 import { LauncherProcess } from "./process";
 
@@ -52,6 +53,7 @@ export function startLauncher(host: Host): LauncherClient {
     jobs,
     new AbandonedDrains(launcher, context),
     new RoutesPublisher(launcher, routes),
+    new TrafficRules(launcher, routes),
     namesPart(launcher, network),
     new ProtectionPublisher(launcher, network),
     feed,

@@ -7,6 +7,7 @@ import type { Context } from "../commands/command";
 import { type Job, jobNames, readJob } from "../jobs/job-files";
 import { readServices } from "../model/declared";
 import { readHistory } from "../releases/history-file";
+import { rulesHandOver } from "../traffic/rules-file";
 import { holdJobs, readHandOver } from "./files";
 import { jobHandOver } from "./jobs";
 import { serviceHandOver } from "./services";
@@ -22,6 +23,7 @@ export const handOver: Handler<"hand-over"> = {
       ...[...readServices(context).values()].map((service) => serviceHandOver(context, service)),
       ...jobsOf(context).map((job) => jobHandOver(context, job)),
       ...historyHandOver(context),
+      ...rulesHandOver(context),
     ];
   },
 };

@@ -37,6 +37,11 @@ export function readHistory(host: Store): History {
   return handed.length === 0 ? own : mergedHistory([own, ...handed]);
 }
 
+/** A text that changes with the history, and is quick to read. */
+export function historyMark(host: Store): string | undefined {
+  return host.files.read(liveFile(host));
+}
+
 /** Undefined if nothing was recorded yet. */
 export function readLive(host: Store): Live | undefined {
   return parseJson<Live>(host.files.read(liveFile(host)));

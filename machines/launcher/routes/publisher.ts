@@ -1,5 +1,5 @@
 /** Publishes which replicas may get requests. Every master does, from its own view, so agents never ask for the state of the cluster. */
-import { HOLDS } from "../../runtime/feed/route-tables";
+import { HOLDS, SOURCES } from "../../runtime/feed/route-tables";
 import type { Host } from "../../runtime/system/ports";
 import type { Launcher, Part, PollIntervals, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/broadcast";
@@ -10,6 +10,7 @@ import { OtherMasters } from "./other-masters";
 import { ReplicaLines } from "./replica-lines";
 import { routerSecret } from "./router";
 import { shareRoutes } from "./service-routes";
+import { Sources } from "./sources";
 
 /** The pause after a failure. */
 const AGAIN_SEC = 2;
@@ -24,6 +25,7 @@ export class RoutesPublisher implements Part {
   private readonly tables: FedTables;
   private readonly others: OtherMasters;
   private readonly holds: Holds;
+  private readonly sources: Sources;
   /** The router for which the routes have been shared. */
   private current?: Router & { readonly replicas: ReplicaLines };
   private isSettingUp = false;
@@ -38,6 +40,7 @@ export class RoutesPublisher implements Part {
     this.host = launcher.host;
     this.others = new OtherMasters(launcher);
     this.holds = new Holds(launcher);
+    this.sources = new Sources(launcher.host);
   }
 
   /** A replica has become healthy, or has failed: the routers should know before the next view is due. */
@@ -85,7 +88,10 @@ export class RoutesPublisher implements Part {
     const leaving = [...leavingFrameworks(host), ...this.writer.leaving];
     replicas.update(view, leaving);
     this.writer.set(HOLDS, replicas.lines && this.holds.rows(replicas.lines, new Set(leaving)));
-    if (this.writer.isWanted) this.tables.set(replicas.lines, view.tasks);
+    if (this.writer.isWanted) {
+      this.tables.set(replicas.lines, view.tasks);
+      this.writer.set(SOURCES, replicas.lines && this.sources.rows(replicas.lines, view.tasks));
+    }
     this.lastError = "";
     // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.
     return replicas.isEmpty ? undefined : { stepSec: replicas.tickSec, viewSec: replicas.tickSec };

@@ -128,5 +128,6 @@ export function shareRoutes(host: Host): Promise<void> {
 
 /** Removes what the launcher has left for the keeper of certificates and for its own commands. Its process must have stopped. */
 export function uninstallRoutes({ files, paths }: Host): void {
-  for (const name of ["lag", "names", "leads"]) files.remove(`${paths.routes}/${name}`);
+  for (const name of ["lag", "names", "leads", "public/traffic-rules"])
+    files.remove(`${paths.routes}/${name}`);
 }

@@ -1,6 +1,7 @@
 /** The tables of the topic `routes`. */
 import type { Forwarding } from "../../../lib/contracts/summary-format";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
+import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { groupBy } from "../model/view";
 import type { Rows, Table } from "./table";
 
@@ -13,6 +14,11 @@ export const ROUTES: Table<string> = "routes";
 export const REPLICAS: Table<string> = "replicas";
 /** The line of each host name; see `router/certificates.ts`. */
 export const CERTIFICATES: Table<string> = "certificates";
+
+/** By the address of each replica: `REPLICA RELEASE COMMIT`, for the log of requests. What is unknown is `-`. */
+export const SOURCES: Table<string> = "sources";
+/** The blocks and the maintenance that were not ended, by their keys. */
+export const TRAFFIC_RULES: Table<TrafficRule> = "traffic-rules";
 
 /** While a service restarts on purpose, its requests wait for a replica that listens. */
 export interface Hold {
@@ -33,7 +39,7 @@ export function rowsOfLines(text: string): Rows<string> {
 
 export interface DeclaredRoute extends Pick<
   RouteSpec,
-  "taskPath" | "port" | "redirectTo" | "cidrs" | "page"
+  "taskPath" | "port" | "redirectTo" | "cidrs" | "page" | "rateLimits" | "responseTimeoutSec" | "requestLog"
 > {
   /** A name, `*.NAME`, or none for all others. */
   readonly host?: string;

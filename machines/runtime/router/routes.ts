@@ -22,6 +22,9 @@ export interface RouterSettings {
   readonly scaledGroups?: readonly string[];
   readonly networkBalancer?: boolean;
   readonly sharedAddress?: string;
+  readonly requestLog?: boolean;
+  readonly requestLogDays?: number;
+  readonly requestLogMiB?: number;
 }
 
 export type Service = ServiceRoutes & { readonly task: string };

@@ -1,8 +1,11 @@
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream";
+import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
 import { taskUrl, withHeaders } from "./changes";
 import type { Route } from "./routes";
+
+const REQUEST_ID = REQUEST_ID_HEADER.toLowerCase();
 
 /** Headers of clients that the routers do not pass on. */
 const DROPPED =
@@ -12,7 +15,7 @@ const DROPPED =
  * Passes a request on to a replica, and its answer back. After an upgrade, as to a WebSocket, it joins the two connections.
  *
  * @param socket connection to the replica
- * @returns whether the replica has answered. If not, nothing was sent to the client
+ * @returns whether the client has got an answer. If not, nothing was sent to the client
  */
 export function forward(
   request: http.IncomingMessage,
@@ -21,7 +24,10 @@ export function forward(
   route: Route,
 ): Promise<boolean> {
   const { method, url = "/" } = request;
-  const sent = withHeaders(headersFor(request, route), route.requestHeaders);
+  const sent = withHeaders(
+    { ...headersFor(request, route), [REQUEST_ID]: response.getHeader(REQUEST_ID) },
+    route.requestHeaders,
+  );
   if (
     route.certificate !== "none" &&
     sent["x-forwarded-ssl"] === "on" &&
@@ -39,13 +45,20 @@ export function forward(
   else onward.end();
   return new Promise((resolve) => {
     onward.on("error", () => resolve(false));
+    socket.setTimeout((route.responseTimeoutSec ?? 300) * 1000, () => {
+      if (response.headersSent) response.destroy();
+      else response.writeHead(504).end();
+      resolve(true);
+    });
     onward.once("response", (answer) => {
       const headers = withHeaders(answer.headers, route.responseHeaders);
       delete headers.connection;
+      delete headers[REQUEST_ID];
       pipeline(answer, response.writeHead(answer.statusCode ?? 502, headers), () => undefined);
       resolve(true);
     });
     onward.once("upgrade", (answer, _, first) => {
+      socket.setTimeout(0);
       response.writeHead(101, answer.headers).flushHeaders();
       socket.unshift(first);
       pipeline(request.socket, socket, request.socket, () => undefined);

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import * as http from "node:http";
@@ -10,6 +11,13 @@ import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
 import { findRoute, parseRoutes, type Route, targetsOf } from "./routes";
 import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
+import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
+import {
+  MAINTENANCE_HEADER,
+  MAINTENANCE_PAGE,
+  MAINTENANCE_RETRY_SEC,
+} from "../../../lib/contracts/traffic-rules";
+import { Limits, LogSender, type Passage, verdictOn } from "./traffic";
 
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
@@ -22,6 +30,12 @@ const OWN_PATH = /^\/\.well-known\/cdktf-mesos\/(health|state)(?:\?|$)/;
 /** Number of requests over which HAProxy averages the response time. */
 const AVERAGED = 1024;
 
+const MAINTENANCE_HEADERS = {
+  "Content-Type": "text/html; charset=utf-8",
+  "Retry-After": MAINTENANCE_RETRY_SEC,
+  [MAINTENANCE_HEADER]: 1,
+};
+
 const STATUS_CLASSES = [1, 2, 3, 4, 5];
 
 /** Opens a connection from the agent to a replica; undefined if tasks are not connected. */
@@ -31,6 +45,7 @@ export type Dial = (address: string, port: number, protocol?: string) => Socket 
 interface Configuration {
   readonly id: string;
   readonly routes: readonly Route[];
+  readonly limits: Limits;
   /** Numbers of answers, by "INDEX_OF_ROUTE CLASS_OF_STATUS". */
   readonly answers: Map<string, number>;
   /** Response times of the last requests and the longest of all, in milliseconds. */
@@ -46,6 +61,7 @@ export class Router {
     (target) => this.dial(...target, "probe"),
   );
   private configuration?: Configuration;
+  private log?: LogSender;
   private turn = 0;
   /** When a load balancer last asked, in milliseconds. */
   private checked = 0;
@@ -89,6 +105,7 @@ export class Router {
     let closeStatistics: (() => void) | undefined;
     try {
       for (const listener of listeners) listener.on("connection", this.accept);
+      this.log = new LogSender(path.join(this.machine.root, RUN));
       this.load();
       closeStatistics = this.serveStatistics();
       if (!gone.aborted) await once(gone, "abort");
@@ -97,6 +114,7 @@ export class Router {
       for (const listener of listeners) listener.close();
       for (const socket of this.sockets) socket.destroy();
       closeStatistics?.();
+      this.log?.close();
     }
   }
 
@@ -105,6 +123,7 @@ export class Router {
     this.configuration = {
       id,
       routes: parseRoutes(this.read("private/applied") ?? ""),
+      limits: new Limits(),
       answers: new Map(),
       times: new Map(),
     };
@@ -126,19 +145,42 @@ export class Router {
     const own = OWN_PATH.exec(url)?.[1];
     if (own !== undefined) return this.answerItself(own, id, response);
     const route = findRoute(routes, meantHost(routes, headers.host ?? ""), url);
+    const passage = { id: randomUUID(), backend: route ? `${route.task}:0:0` : "none", server: "-" };
+    response.setHeader(REQUEST_ID_HEADER, passage.id);
+    if (route?.requestLog !== false) this.log?.watch(request, response, passage);
     if (route === undefined)
       return plain(response.setHeader(NO_ROUTE_HEADER, 1), 404, "No application has this address.");
     response.once("finish", () => {
       const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
       answers.set(key, (answers.get(key) ?? 0) + 1);
     });
+    if (this.refuses(route, configuration.limits, request, response)) return;
     const redirect = redirectOf(route, headers.host ?? "", url);
-    if (!isLoggedIn(route, headers.authorization))
+    if (redirect !== undefined) response.writeHead(redirect[0], { Location: redirect[1] }).end();
+    else this.pass(route, routes, request, response, passage).catch(() => response.destroy());
+  }
+
+  /** Answers a request that may not pass: for a block, a limit, a password or maintenance, in this order. */
+  private refuses(
+    route: Route,
+    limits: Limits,
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+  ): boolean {
+    const { url = "/", headers, socket } = request;
+    const client = socket.remoteAddress ?? "";
+    const verdict = verdictOn(client, route.task, this.read("copies") ?? "");
+    const retrySec = verdict === "block" ? undefined : limits.refusal(route, client, url);
+    if (verdict === "block") plain(response, 403, "Your address is blocked.");
+    else if (retrySec !== undefined)
+      plain(response.setHeader("Retry-After", retrySec), 429, "Too many requests.");
+    else if (!isLoggedIn(route, headers.authorization))
       response
         .writeHead(401, { "WWW-Authenticate": `Basic realm="${route.host ?? "*"}${route.path}"` })
         .end();
-    else if (redirect !== undefined) response.writeHead(redirect[0], { Location: redirect[1] }).end();
-    else this.pass(route, routes, request, response).catch(() => response.destroy());
+    else if (verdict === "maintenance" && route.redirectTo === undefined)
+      response.writeHead(503, MAINTENANCE_HEADERS).end(route.page ?? MAINTENANCE_PAGE);
+    return response.headersSent;
   }
 
   private answerItself(own: string, id: string, response: http.ServerResponse): void {
@@ -159,12 +201,14 @@ export class Router {
     routes: readonly Route[],
     request: http.IncomingMessage,
     response: http.ServerResponse,
+    passage: Passage,
   ): Promise<void> {
     const targets = await this.holds.targets(route.task, (replicas) => targetsOf(route, routes, replicas));
     if (response.destroyed) return;
     const first = this.turn++ % targets.length;
     for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
       const socket = this.dial(...target);
+      passage.server = target[0];
       const start = performance.now();
       if (socket !== undefined && (await forward(request, response, socket, route)))
         return this.recordTime(route, performance.now() - start);

@@ -1,5 +1,7 @@
+import type { RouteSpec } from "../../../lib/contracts/task-spec";
+
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
-export interface Route {
+export interface Route extends Pick<RouteSpec, "rateLimits" | "responseTimeoutSec" | "requestLog"> {
   readonly task: string;
   readonly host?: string | null;
   readonly path: string;

@@ -42,6 +42,7 @@ const SANDBOX = [
   "RestrictNamespaces",
   "RestrictRealtime",
   "RestrictSUIDSGID",
+  "SupplementaryGroups",
   "SystemCallArchitectures",
   "SystemCallErrorNumber",
   "SystemCallFilter",

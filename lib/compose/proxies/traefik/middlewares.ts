@@ -8,6 +8,7 @@ import type { Answer } from "../proxy-rule";
 import { orLogin, orRoutes, OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, type Settings } from "../settings";
 import { networksFrom, pathFrom, usersFrom } from "../values";
 import { withHeaders } from "./headers";
+import { withRateLimits } from "./rate-limit";
 import { redirectionOf } from "./redirect-regex";
 
 /** One middleware. */
@@ -46,6 +47,9 @@ const MIDDLEWARES: Readonly<Record<string, Middleware>> = {
   ipwhitelist: allowList,
   headers: ({ options }, before, { requests }) => withHeaders(before, options, requests.host),
   compress: ({ options }) => (options.get("")?.value === "false" ? {} : { compress: true }),
+  ratelimit: ({ options, origin }, { rateLimits }) => ({
+    rateLimits: withRateLimits(rateLimits, options, origin),
+  }),
   // The routers try other replicas by themselves.
   retry: () => ({}),
   redirectscheme({ options, origin }) {

@@ -8,7 +8,7 @@ import { validateSecret } from "../../../private/secret-check";
 import type { RouterOptions } from "../../node/router-options";
 import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
 import { dnsProviderProblem } from "./dns-providers";
-import { invalid } from "../../../private/value-checks";
+import { invalid, validateWholeNumber } from "../../../private/value-checks";
 
 const VERSION = { form: /^[\w.-]{1,64}$/, rule: "at most 64 letters, digits and ._-" };
 
@@ -27,7 +27,12 @@ const TEXTS = {
   sharedAddress: { form: /^[\d.]+$/, rule: 'an IPv4 address like "192.168.1.100"' },
 } as const;
 
-const PROPERTIES = ["cidrs", "trustedProxies", "behindCloudflare", "dnsEnvironment", ...Object.keys(TEXTS)];
+const NUMBERS = { requestLogDays: [1, 365], requestLogMiB: [8, 100_000] } as const;
+
+const PROPERTIES = [
+  ...["cidrs", "trustedProxies", "behindCloudflare", "dnsEnvironment", "requestLog"],
+  ...Object.keys({ ...TEXTS, ...NUMBERS }),
+];
 
 /** @throws ValidationError naming the property, the value and the rule */
 export function validateRouter(scope: Construct, router: RouterOptions): void {
@@ -37,6 +42,12 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   validateCidrs(scope, "router.cidrs", router.cidrs);
   validateNetworks(scope, "router.trustedProxies", router.trustedProxies);
   validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });
+  validateKind(scope, "router.requestLog", router.requestLog, { kind: "flag" });
+  for (const [name, range] of Object.entries(NUMBERS)) {
+    const value = router[name as keyof typeof NUMBERS];
+    validateKind(scope, `router.${name}`, value, { kind: "number" });
+    if (value !== undefined) validateWholeNumber(scope, `router.${name}`, value, range);
+  }
   for (const [name, { form, rule }] of Object.entries(TEXTS)) {
     const text = router[name as keyof typeof TEXTS];
     validateKind(scope, `router.${name}`, text, { kind: "text" });

@@ -313,6 +313,9 @@ export class Routers extends Construct {
     return {
       ...common,
       trustedProxies,
+      requestLog: options.requestLog,
+      requestLogDays: options.requestLogDays,
+      requestLogMiB: options.requestLogMiB,
       sharedAddress,
       peers: sharedAddress && this.props.peers,
       ...(all.length > 0 && { publishesPorts: true, routeCidrs: this.routeCidrs(options) }),

@@ -27,10 +27,22 @@ export function routingOf(spec: TaskSettings): Routing | undefined {
       certificate: route.certificate?._kind ?? "automatic",
       chain: route.certificate?._chain,
       isPublic: hasPublicName(route),
+      rateLimits: limitsOf(route),
+      responseTimeoutSec: route.responseTimeoutSec,
+      requestLog: route.requestLog === false ? false : undefined,
       ...extensions(route),
     })),
     ...(ports.length > 0 && { ports }),
   };
+}
+
+function limitsOf({ rateLimits = [] }: TaskRoute): RouteSpec["rateLimits"] {
+  if (rateLimits.length === 0) return undefined;
+  return rateLimits.map(({ requests, periodSec = 60, path }) => ({
+    requests,
+    periodSec,
+    path: pathOf({ path }) || undefined,
+  }));
 }
 
 function extensions(route: TaskRoute): Partial<RouteSpec> {

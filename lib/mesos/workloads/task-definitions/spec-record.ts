@@ -29,7 +29,7 @@ type HiddenText = readonly [path: string, texts: readonly string[]];
 const FREE_TEXT = [
   /^spec\.(?:shellCommand|command|args|secretsVersion|healthCheck\.(?:command|words|path))$/,
   /^spec\.(?:environment|labels)\./,
-  /^spec\.routing\.routes\.\d+\.(?:path|taskPath|redirect|user|page|chain|\w+Headers\.)/,
+  /^spec\.routing\.routes\.\d+\.(?:path|taskPath|rateLimits\.\d+\.path|redirect|user|page|chain|\w+Headers\.)/,
 ];
 
 /** All of a spec but its Terraform values. It is the same in each synth. */

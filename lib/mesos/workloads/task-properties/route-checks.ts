@@ -7,7 +7,15 @@ import { validateSecret } from "../../../private/secret-check";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
 import { validateHeaders, validateRedirects } from "./route-changes";
-import { hostOf, PathMatch, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
+import {
+  hostOf,
+  PathMatch,
+  pathOf,
+  redirectTarget,
+  routedPorts,
+  type TaskRoute,
+  titleOf,
+} from "./task-route";
 import {
   invalid,
   shown,
@@ -17,6 +25,12 @@ import {
 } from "../../../private/value-checks";
 
 const MOST_ROUTES = 100;
+
+/** HAProxy has three counters for a request. */
+export const MOST_LIMITS = 3;
+
+/** The ranges of a limit's numbers. */
+export const LIMIT_RANGES = { requests: [1, 1_000_000], periodSec: [1, 86_400] } as const;
 
 /** HAProxy keeps the whole answer in one buffer. */
 const PAGE_BYTES = 12_000;
@@ -70,6 +84,7 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     validateKind(scope, "routes.port", route.port, { kind: "number" });
     if (route.port !== undefined) validateWholeNumber(scope, "routes.port", route.port, [1, 65535]);
     validateGuards(scope, route);
+    validateLimits(scope, route);
     validatePage(scope, route.unavailablePage);
     validateRedirect(scope, route);
     validateRedirects(scope, route);
@@ -105,6 +120,40 @@ function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: T
   }
 }
 
+function validateLimits(scope: Construct, route: TaskRoute): void {
+  const { rateLimits = [], responseTimeoutSec, requestLog } = route;
+  const validateNumber = (
+    name: string,
+    value: unknown,
+    range: readonly [number, number],
+    isRequired = false,
+  ) => {
+    validateKind(scope, `routes.${name}`, value, { kind: "number", isRequired });
+    if (value !== undefined) validateWholeNumber(scope, `routes.${name}`, value as number, range);
+  };
+  validateKind(scope, "routes.requestLog", requestLog, { kind: "flag" });
+  validateNumber("responseTimeoutSec", responseTimeoutSec, [1, 3600]);
+  validateKind(scope, "routes.rateLimits", rateLimits, { kind: "objects" });
+  validateCount(scope, "routes.rateLimits", rateLimits, MOST_LIMITS, {
+    fix: "give a path a route of its own",
+  });
+  for (const { requests, periodSec, path } of rateLimits) {
+    validateNumber("rateLimits.requests", requests, LIMIT_RANGES.requests, true);
+    validateNumber("rateLimits.periodSec", periodSec, LIMIT_RANGES.periodSec);
+    validateKnownText(scope, "routes.rateLimits.path", path);
+    validateForm(scope, "routes.rateLimits.path", path, TEXTS.path.form, TEXTS.path.rule);
+    const own = route.pathMatch === PathMatch.PREFIX ? pathOf(route) : `${pathOf({ path: route.path })}/`;
+    if (path !== undefined && !`${path}/`.startsWith(own))
+      throw invalid(
+        scope,
+        "routes.rateLimits.path",
+        `be within the route ${titleOf(route)}`,
+        path,
+        "give the whole path",
+      );
+  }
+}
+
 function validatePage(scope: Construct, page: string | undefined): void {
   validateKnownText(scope, "routes.unavailablePage", page);
   if (page === undefined) return;
@@ -132,7 +181,7 @@ function validatePage(scope: Construct, page: string | undefined): void {
 function validateRedirect(scope: Construct, route: TaskRoute): void {
   const { redirectTo } = route;
   if (redirectTo === undefined) return;
-  const other = (["port", "healthPath", "unavailablePage", "taskPath"] as const).find(
+  const other = (["port", "healthPath", "unavailablePage", "taskPath", "responseTimeoutSec"] as const).find(
     (name) => route[name] !== undefined,
   );
   if (other !== undefined) {

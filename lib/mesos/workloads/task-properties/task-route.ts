@@ -26,6 +26,28 @@ export interface RouteRedirect {
   readonly permanent?: boolean;
 }
 
+/**
+ * A limit on the requests of each client. Further ones get the status 429, with `Retry-After`.
+ *
+ * Each router counts by itself, so a client whose requests reach three agents may send three times as many.
+ */
+export interface RouteRateLimit {
+  /** Number of requests that a client may send in each period, from 1 to 1,000,000. It may send all at once. */
+  readonly requests: number;
+  /**
+   * Length of the period in seconds, from 1 to 86,400.
+   *
+   * @default 60
+   */
+  readonly periodSec?: number;
+  /**
+   * Path within the route, like `/login`, as visitors request it. The limit also covers all below it, and other spellings.
+   *
+   * @default - all requests of the route
+   */
+  readonly path?: string;
+}
+
 /** A host name and a path at which the routers of the cluster pass HTTP and HTTPS requests on to a task. */
 export interface TaskRoute {
   /**
@@ -37,7 +59,7 @@ export interface TaskRoute {
   /**
    * Path, like `/api`. The route takes it and everything below it, unless a longer one matches.
    *
-   * With `password` or `cidrs`, it also covers other spellings, such as `/API`.
+   * With `password`, `cidrs` or `rateLimits`, it also covers other spellings, such as `/API`.
    *
    * @default "/"
    */
@@ -118,7 +140,7 @@ export interface TaskRoute {
    *
    * A Terraform value stays out of the state, as a `password` does.
    *
-   * @default - only `X-Real-IP`, those that begin with `X-Forwarded-`, and with `taskPath` also `X-Original-URI`
+   * @default - only `X-Real-IP`, `X-Request-Id`, those that begin with `X-Forwarded-`, and with `taskPath` also `X-Original-URI`
    */
   readonly requestHeaders?: Record<string, string>;
   /**
@@ -134,11 +156,30 @@ export interface TaskRoute {
    */
   readonly compress?: boolean;
   /**
-   * HTML page that visitors get with the status 503 while no replica serves, at most 12,000 bytes.
+   * HTML page that visitors get with the status 503 while no replica serves, and during maintenance, at most 12,000 bytes.
    *
    * @default - a short page of the router
    */
   readonly unavailablePage?: string;
+  /**
+   * Limits on the requests of each client, at most 3. A client is an IPv4 address or an IPv6 /64; behind a trusted proxy, the visitor's.
+   *
+   * @default - none
+   */
+  readonly rateLimits?: RouteRateLimit[];
+  /**
+   * Seconds in which the task must begin to answer, from 1 to 3,600. The visitor then gets the status 504. An answer that pauses for that
+   * long is cut off.
+   *
+   * @default 300
+   */
+  readonly responseTimeoutSec?: number;
+  /**
+   * Whether its requests go into the log that the command `requests` searches, if the cluster has one.
+   *
+   * @default true
+   */
+  readonly requestLog?: boolean;
   /**
    * Certificate for `host`. Once it is there, HTTP is redirected to HTTPS.
    *

@@ -70,6 +70,9 @@ function routesOf(host: Host, name: string): Routes | undefined {
     certificate,
     pathMatch: more.pathMatch,
     taskPath: more.taskPath,
+    rateLimits: more.rateLimits,
+    responseTimeoutSec: more.responseTimeoutSec,
+    requestLog: more.requestLog,
     cidrs,
     hasPassword: login !== undefined,
   }));

@@ -54,7 +54,7 @@ async function awaitRouters(context: Context): Promise<void> {
 }
 
 /** The routers that have not confirmed the current tables. */
-async function behind(context: Context): Promise<string[]> {
+export async function behind(context: Context): Promise<string[]> {
   const view = await context.launcher.view(context.periods.VIEW_SEC);
   if (view.leader === undefined) return ["any agent"];
   const confirmed = new Set((await askLeader(context, view, { awaitsRouters: true }))?.confirmed);

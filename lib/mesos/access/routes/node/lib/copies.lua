@@ -7,6 +7,8 @@
 -- through the server "direct".
 --
 -- While a task restarts on purpose, the action "hold" lets its requests wait until a copy listens. Nothing of them is sent before.
+--
+-- The same file has the verdicts on the networks of clients, for blocks and maintenance. They go into a map of HAProxy.
 local RUN = "/run/mesos-router/"
 
 local MOST_HELD = 1000 -- of all tasks together; each request has a connection and a buffer
@@ -27,14 +29,14 @@ local function read(name)
   return text
 end
 
-local latest = { copies = {}, holds = {}, held = "/" }
+local latest = { copies = {}, holds = {}, held = "/", verdicts = {} }
 
 -- The agent's files: their "id" and "time", by task its "copies" as text and its hold, and the "held" tasks between slashes.
 local function read_latest()
   local before = latest
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id or (id == latest.id and its_time == latest.time) then return latest end
-  local text, new = read("copies") or "", { id = id, time = its_time, copies = {}, holds = {}, held = "/" }
+  local text, new = read("copies") or "", { id = id, time = its_time, copies = {}, holds = {}, held = "/", verdicts = {} }
   for name, copy in text:gmatch("(%S+) (%S+ %S+) %S+\n") do
     new.copies[name] = (new.copies[name] or "") .. copy .. "\n"
   end
@@ -44,6 +46,7 @@ local function read_latest()
     if new.copies[name] ~= latest.copies[name] or not hold.probes then hold.probes = {} end
     new.holds[name], new.held = hold, new.held .. name .. "/"
   end
+  for network, verdict in ("\n" .. text):gmatch("\n(%S+) gets (%S+)") do table.insert(new.verdicts, { network, verdict }) end
   if latest ~= before then return read_latest() end -- HAProxy has interrupted an action, and newer files may have been read since
   latest = new
   return new
@@ -119,9 +122,26 @@ local function follow_changed(files, is_replaced)
   end
 end
 
+local MAP, mapped = "/dev/null", {} -- its name in the configuration, and the verdict that it has for each network
+
+-- Other threads go on meanwhile. The smallest networks come first, so that those who may pass a maintenance are never shut out.
+local function follow_verdicts(verdicts)
+  local before = mapped
+  mapped = {}
+  for _, entry in ipairs(verdicts) do
+    local network, verdict = entry[1], entry[2]
+    if before[network] ~= verdict then core.set_map(MAP, network, verdict) end
+    mapped[network], before[network] = verdict, nil
+  end
+  for network in pairs(before) do core.del_map(MAP, network) end
+end
+
 local function follow_all(files, has_started)
   if not files.id then return end
-  if files.id ~= copies_id then follow_changed(files, has_started and core.get_info().Stopping == 1) end
+  if files.id ~= copies_id then
+    follow_verdicts(files.verdicts)
+    follow_changed(files, has_started and core.get_info().Stopping == 1)
+  end
   time, copies_id = files.time, files.id
 end
 

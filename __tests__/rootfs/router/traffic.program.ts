@@ -1,0 +1,388 @@
+import { once } from "node:events";
+import { readFileSync, statSync } from "node:fs";
+import * as http from "node:http";
+import * as http2 from "node:http2";
+import { setTimeout as sleep } from "node:timers/promises";
+import { LOG_FOLDER, type LoggedRequest, parseLine } from "../../../lib/contracts/request-log";
+import { RouteCertificate } from "../../../lib/mesos/workloads/task-properties/route-certificate";
+import type { TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
+import { keepRequestLog } from "../../../machines/agent/request-log";
+import { listFiles } from "../../../machines/agent/request-log/system/log-files";
+import { openRouter } from "../../../machines/agent/routes/router";
+import { SOURCES } from "../../../machines/runtime/feed/route-tables";
+import { Tables } from "../../../machines/runtime/feed/table";
+import { PrivateNetwork } from "./private-network";
+import { becomes } from "./router-machine";
+import { type Answer, type Asking, RunningRouter } from "./running-router";
+
+const port = 3000;
+const PROXY = "127.0.9.1";
+const TOKEN = "9f86d081884c7d659a2feaa0c55ad015";
+const LATER = Date.now() / 1000 + 3600;
+
+const TASKS: Record<string, TaskRoute[]> = {
+  web: [
+    { host: "web.lan", port, unavailablePage: "<p>100% back soon</p>" },
+    { host: "web.lan", path: "/quiet", port, requestLog: false },
+    { host: "web.lan", path: "/old", port, taskPath: "/new" },
+    { host: "shop.example.com", port },
+  ],
+  limited: [
+    { host: "limited.lan", port, rateLimits: [{ requests: 3, periodSec: 3600, path: "/login" }] },
+    { host: "limited.lan", path: "/open", port },
+    { host: "limited.lan", path: "/api", port, rateLimits: [{ requests: 2 }] },
+    { host: "both.lan", port, rateLimits: [{ requests: 4 }, { requests: 1, path: "/a" }] },
+    { host: "brief.lan", port, rateLimits: [{ requests: 1, periodSec: 2 }] },
+    {
+      host: "login.lan",
+      port,
+      password: "right",
+      certificate: RouteCertificate.none(),
+      rateLimits: [{ requests: 2 }],
+    },
+  ],
+  "staging-web": [{ host: "staging.lan", port }],
+  slow: [
+    { host: "slow.lan", port },
+    { host: "impatient.lan", port, responseTimeoutSec: 1 },
+  ],
+};
+
+let network: PrivateNetwork;
+let router: RunningRouter;
+let log: ReturnType<typeof keepRequestLog>;
+let routes = "";
+/** It answers only when a test does. */
+const slow = http.createServer();
+
+let clients = 0;
+const newClient = (): Asking => ({ from: `127.0.8.${++clients}` });
+const behindProxy = (visitor: string): Asking => ({ from: PROXY, headers: { "x-forwarded-for": visitor } });
+const statusOf = async (url: string, asking?: Asking) => (await router.ask(url, asking)).status;
+
+async function statuses(url: string, all: readonly Asking[]): Promise<unknown[]> {
+  const found = [];
+  for (const asking of all) found.push(await statusOf(url, asking));
+  return found;
+}
+
+const files = () => listFiles(router.machine.directory + LOG_FOLDER);
+const logText = () =>
+  files()
+    .map(({ path }) => readFileSync(path, "latin1"))
+    .join("");
+const logged = () => logText().split("\n").slice(0, -1).map(parseLine);
+
+async function lineOf({ headers }: Pick<Answer, "headers">): Promise<LoggedRequest | undefined> {
+  const find = () => logged().find((one) => one?.id === headers["x-request-id"]);
+  await becomes(find, expect.anything());
+  return find();
+}
+
+/** HAProxy starts another process, and the old one serves the connections that it has. */
+async function reload(): Promise<void> {
+  routes += (await router.machine.accept(`more${++clients}`, [{ host: `more${clients}.lan`, port }])).stdout;
+  await router.serve(routes);
+}
+
+beforeAll(async () => {
+  network = await PrivateNetwork.create("haproxy", "lego");
+  router = new RunningRouter(network, { trustedProxies: [`${PROXY}/32`] });
+  const copies = Object.keys(TASKS).map((task, at) => `${task} 127.0.1.${at + 1} ${port} ${task}-1`);
+  for (const [at, [task, own]] of Object.entries(TASKS).entries()) {
+    routes += (await router.machine.accept(task, own)).stdout;
+    if (task === "slow") await network.serve(slow, `127.0.1.${at + 1}`, port);
+    else await router.startCopy(task, `127.0.1.${at + 1}`, port);
+  }
+  log = keepRequestLog(openRouter(router.agent));
+  const sources = new Map([
+    ["127.0.1.1", "web-1 0123456789ab 1a2b3c4-dirty"],
+    ["127.0.1.4", "slow-1 - -"],
+  ]);
+  await log.apply(new Tables().with(SOURCES, sources));
+  await router.use(copies);
+  await router.serve(routes);
+  await becomes(async () => (await router.ask("http://web.lan/")).copy && logged().length > 0, true);
+});
+afterEach(() => router.rule());
+afterAll(() => {
+  log?.stop();
+  network?.remove();
+  router?.machine.remove();
+});
+
+describe("the log of requests", () => {
+  it("has a line for a request, with the id that the task and the visitor have got", async () => {
+    const headers = { "x-request-id": "mine", "x-forwarded-for": "192.0.2.1" };
+    const answer = await router.ask("http://WEB.lan:80/old/page", {
+      from: "127.0.7.1",
+      method: "POST",
+      headers,
+    });
+
+    expect(answer.seen?.["x-request-id"]).toMatch(/^[\da-f-]{36}$/);
+    expect(await lineOf(answer)).toEqual({
+      time: expect.stringMatching(/^20\d\d-.*\.\d{3}Z$/),
+      client: "127.0.7.1",
+      host: "web.lan",
+      method: "POST",
+      path: "/old/page",
+      status: "200",
+      bytes: expect.stringMatching(/^[1-9]\d\d$/),
+      ms: expect.stringMatching(/^\d+$/),
+      service: "web",
+      replica: "web-1",
+      release: "0123456789ab",
+      commit: "1a2b3c4-dirty",
+      id: answer.seen?.["x-request-id"],
+    });
+  });
+
+  it.each([
+    ["192.0.2.1, 203.0.113.7", "203.0.113.7"],
+    ["2001:DB8:0::7", "2001:db8::7"],
+    ["::ffff:203.0.113.8", "203.0.113.8"],
+    ["nonsense", PROXY],
+  ])("has the visitor behind a trusted proxy that sends %s", async (sent, client) => {
+    const answer = await router.ask("http://web.lan/", behindProxy(sent));
+
+    expect([(await lineOf(answer))?.client, answer.seen?.["x-real-ip"]]).toEqual([client, client]);
+  });
+
+  it("has no query, cookie, password or token, and only root may read it", async () => {
+    const headers = { cookie: "a=hidden", authorization: "Basic hidden", referer: "http://a/hidden" };
+    const answer = await router.ask(`http://web.lan/reset/${TOKEN}/now;jsessionid=hidden?key=hidden`, {
+      headers,
+    });
+
+    expect((await lineOf(answer))?.path).toBe("/reset/*/now");
+    expect(logText()).not.toMatch(new RegExp(`hidden|${TOKEN}`));
+    expect(files().map(({ path }) => statSync(path).mode & 0o777)).toEqual([0o600]);
+    expect(statSync(router.machine.path("run/mesos-router/log.sock")).mode & 0o777).toBe(0o660);
+  });
+
+  it("has the path of a request over HTTP/2", async () => {
+    const socket = await router.connectTls("web.lan", "h2");
+    const session = http2.connect("https://web.lan", { createConnection: () => socket });
+    const [headers] = await once(session.request({ ":path": "/two?a=hidden" }).end().resume(), "response");
+    session.close();
+
+    expect(await lineOf({ headers })).toMatchObject({ host: "web.lan", path: "/two", replica: "web-1" });
+  });
+
+  it("gets one plain line for each request, whatever a visitor sends", async () => {
+    const before = logged().length;
+    const requests = [
+      "GET /a HTTP/1.1\r\nHost: a\x1b[2J\x9b status=200 \r\n",
+      "GET /\x1b[2J\x9b HTTP/1.1\r\nHost: web.lan\r\n",
+      "GET /%0Atime%3D1 HTTP/1.1\r\nHost: a\r\n time=1\r\n",
+      "GET http://ann:hidden@web.lan/b HTTP/1.1\r\nHost: web.lan\r\n",
+      `GET ${"/long".repeat(5000)} HTTP/1.1\r\nHost: ${"a".repeat(5000)}\r\n`,
+      "OPTIONS * HTTP/1.1\r\nHost: web.lan\r\n",
+      "GET http://web.lan HTTP/1.1\r\nHost: web.lan\r\n",
+      "GET /c HTTP/1.0\r\n",
+      "\x16\x03\x01 nonsense",
+    ];
+    for (const text of requests) {
+      const socket = await network.connect(80);
+      socket.write(Buffer.from(`${text}Connection: close\r\n\r\n`, "latin1"));
+      await socket.toArray();
+    }
+
+    await becomes(() => logged().length - before, requests.length);
+    expect(
+      logged()
+        .slice(before)
+        .map((one) => one?.client),
+    ).toEqual(requests.map(() => "127.0.0.1"));
+    expect(logText()).toMatch(/^(?:[ -~]{1,700}\n)+$/);
+    expect(logText()).not.toContain("hidden");
+  });
+
+  it("leaves out a route without it and the router's own paths, but not a request without a route", async () => {
+    await router.ask("http://web.lan/quiet/a");
+    await router.ask("http://web.lan/.well-known/cdktf-mesos/health");
+
+    expect(await lineOf(await router.ask("http://other.lan/"))).toMatchObject({
+      status: "404",
+      service: "-",
+      replica: "-",
+    });
+    expect(logText()).not.toMatch(/quiet|cdktf-mesos/);
+  });
+
+  it("has a request that ends after a reload", async () => {
+    const answer = router.ask("http://slow.lan/late");
+    const [, response] = await once(slow, "request");
+    await reload();
+    response.writeHead(500).end();
+
+    expect(await lineOf(await answer)).toMatchObject({ path: "/late", status: "500", replica: "slow-1" });
+  });
+});
+
+describe("limits", () => {
+  it("hold a client to its number, while others and its other paths lose nothing", async () => {
+    const [bot, other] = [newClient(), newClient()];
+
+    expect(await statuses("http://limited.lan/login", [bot, bot, other, bot, bot, other])).toEqual([
+      200, 200, 200, 200, 429, 200,
+    ]);
+    const refused = await router.ask("http://limited.lan/login", bot);
+    expect(refused.headers["retry-after"]).toBe("3600");
+    expect(await lineOf(refused)).toMatchObject({ status: "429", service: "limited" });
+    expect(await statuses("http://limited.lan/login-help", [bot])).toEqual([200]);
+  });
+
+  it("cover other spellings of a path, and ignore the addresses that a client claims", async () => {
+    const bot = newClient();
+    await statuses("http://limited.lan/login", [bot, bot, bot]);
+    await statuses("http://limited.lan/api", [bot, bot]);
+    const claiming = { ...bot, headers: { "x-forwarded-for": "192.0.2.9", "x-real-ip": "192.0.2.9" } };
+    const spellings = {
+      429: [
+        "/login?a",
+        "/LOGIN",
+        "//login",
+        "/%6cogin",
+        "/login/",
+        "/login;a",
+        "/login.json",
+        "/login%20",
+        "/%2flogin",
+        "/API",
+        "//api/a",
+        "/api;a",
+      ],
+      400: [
+        "/./login",
+        "/open/../login",
+        "/open/%2e%2e/login",
+        "/;a/login",
+        "/open\\..\\login",
+        "/login%00",
+        "/%zz/../login",
+      ],
+    };
+
+    for (const [status, paths] of Object.entries(spellings))
+      for (const path of paths)
+        expect([path, await statusOf(`http://Limited.lan.:80${path}`, claiming)]).toEqual([
+          path,
+          Number(status),
+        ]);
+  });
+
+  it("count the visitor behind a trusted proxy, and an IPv6 /64 as one", async () => {
+    const visitors = [
+      "2001:db8::1",
+      "2001:db8::2",
+      "2001:db8::3",
+      "2001:db8:0:1::1",
+      "192.0.2.1",
+      "::ffff:192.0.2.1",
+      "192.0.2.1",
+      "::ffff:192.0.2.2",
+    ];
+
+    expect(await statuses("http://limited.lan/api", visitors.map(behindProxy))).toEqual([
+      200, 200, 429, 200, 200, 200, 429, 200,
+    ]);
+  });
+
+  it("count only requests that pass all of them, and wrong passwords", async () => {
+    const bot = newClient();
+
+    expect(await statuses("http://both.lan/a", [bot, bot, bot, bot])).toEqual([200, 429, 429, 429]);
+    expect(await statuses("http://both.lan/b", [bot, bot, bot, bot])).toEqual([200, 200, 200, 429]);
+    expect(await statuses("http://login.lan/", [bot, bot, bot])).toEqual([401, 401, 429]);
+  });
+
+  it("let a client pass again after Retry-After", async () => {
+    const bot = newClient();
+    await becomes(() => statuses("http://brief.lan/", [bot, bot]), [expect.anything(), 429]);
+    await sleep(2000);
+
+    await becomes(() => statusOf("http://brief.lan/", bot), 200);
+  });
+
+  it("end a request whose answer takes too long", async () => {
+    const answer = await router.ask("http://impatient.lan/");
+
+    expect(await lineOf(answer)).toMatchObject({ status: "504", replica: "slow-1" });
+  });
+});
+
+describe("blocks and maintenance", () => {
+  const block = (target: string, environment?: string) =>
+    ({ kind: "block", target, environment, until: LATER }) as const;
+
+  it("block networks for all routes or for an environment, until the rule goes", async () => {
+    await router.rule(
+      block("127.0.6.0/24"),
+      block("127.0.6.1", "staging"),
+      block("127.0.5.1", "staging"),
+      block("2001:db8:6::/48"),
+    );
+    const all = [
+      { from: "127.0.6.1" },
+      { from: "127.0.5.1" },
+      behindProxy("127.0.6.2"),
+      behindProxy("2001:db8:6::1"),
+      behindProxy("2001:db8:7::1"),
+      {},
+    ];
+
+    expect(await statuses("http://web.lan/", all)).toEqual([403, 200, 403, 403, 200, 200]);
+    expect(await statuses("http://staging.lan/", all)).toEqual([403, 403, 403, 403, 200, 200]);
+    await router.rule(block("2001:db8:6::/48"));
+    expect(await statuses("http://staging.lan/", all)).toEqual([200, 200, 200, 403, 200, 200]);
+  });
+
+  it("show the page of maintenance to all but those who may pass, also after a reload", async () => {
+    const allowed = ["127.0.4.0/24", "2001:db8:4::/64"];
+    await router.rule(
+      { kind: "maintenance", target: "web", allowed },
+      { kind: "maintenance", target: "staging-web" },
+      block("127.0.4.9"),
+    );
+    await reload();
+    const all = [
+      {},
+      behindProxy("2001:db8:5::1"),
+      { headers: { "x-forwarded-for": "127.0.4.1" } },
+      { from: "127.0.4.1" },
+      behindProxy("2001:db8:4::1"),
+      { from: "127.0.4.9" },
+    ];
+
+    expect(await statuses("http://web.lan/", all)).toEqual([503, 503, 503, 200, 200, 403]);
+    expect(await router.ask("http://web.lan/")).toMatchObject({
+      body: "<p>100% back soon</p>",
+      headers: { "retry-after": "60", "cache-control": "no-store", "x-maintenance": "1" },
+    });
+    expect((await router.ask("http://staging.lan/", { from: "127.0.4.1" })).body).toContain("maintenance");
+    expect(await statusOf("http://limited.lan/open")).toBe(200);
+  });
+
+  it("let the challenges for certificates and the checks of load balancers through", async () => {
+    await router.rule({ kind: "maintenance", target: "web" });
+    const challenge = "/.well-known/acme-challenge/abc";
+
+    expect((await router.ask(`http://shop.example.com${challenge}`)).body).toMatch(/^abc\./);
+    expect((await router.ask(`http://web.lan${challenge}`)).copy).toBe("web");
+    expect(await statusOf(`http://web.lan${challenge}/../../../a`)).toBe(503);
+    expect(await statusOf("http://web.lan/.well-known/cdktf-mesos/health")).toBe(200);
+  });
+
+  it("reach a connection that a replaced process has kept", async () => {
+    const socket = await network.connect(80);
+    socket.write("GET /.well-known/cdktf-mesos/health HTTP/1.1\r\nHost: web.lan\r\n\r\n");
+    await once(socket, "data");
+    await reload();
+    await router.rule({ kind: "maintenance", target: "web" });
+    socket.write("GET / HTTP/1.1\r\nHost: web.lan\r\nConnection: close\r\n\r\n");
+
+    expect(String(await once(socket, "data"))).toMatch(/^HTTP\/1.1 503 /);
+  });
+});

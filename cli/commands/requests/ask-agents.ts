@@ -1,0 +1,69 @@
+import { readFileSync } from "node:fs";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { shownNames } from "../../../client/cluster/nodes";
+import { onHost } from "../../../client/cluster/ssh/run";
+import { COMMAND, warn } from "../../../client/terminal/print";
+import { printable } from "../../../client/terminal/text";
+import { loaderCommand } from "../../../lib/contracts/program-loader";
+import type { Found, Query } from "../../../lib/contracts/request-log";
+import { agentProgramFile } from "../cp/program";
+
+/**
+ * Sends a query to all agents. One that fails is reported, and sets the exit code to 1.
+ *
+ * @param first gets the first answers of all
+ * @param later gets each further answer, after those
+ * @throws Error if no agent answers, or none has a log
+ */
+export async function askAgents(
+  cluster: DeployedCluster,
+  query: Query,
+  first: (answers: readonly Found[]) => void,
+  later: (answer: Found) => void,
+): Promise<void> {
+  const input = readFileSync(agentProgramFile("request-log"));
+  const command = loaderCommand(
+    input.length,
+    `requests ${Buffer.from(JSON.stringify(query)).toString("base64")}`,
+  );
+  const [stop, names] = [new AbortController(), shownNames(cluster)];
+  let waiting: Found[] | undefined = [];
+  const sessions = cluster.agents.map((host) => {
+    let settle: ((found?: Found) => void) | undefined;
+    const answer = new Promise<Found | undefined>((resolve) => (settle = resolve));
+    const onLine = (line: string): void => {
+      const found = JSON.parse(line) as Found;
+      if (settle !== undefined) settle(found);
+      else if (waiting !== undefined) waiting.push(found);
+      else later(found);
+      settle = undefined;
+    };
+    const options = { input, keepsInputOpen: query.follows, onLine, signal: stop.signal };
+    const ended = onHost(cluster, host, command, options).then(({ status, stderr }) => {
+      if (status !== 0 && !stop.signal.aborted) {
+        warn(
+          printable(
+            `the requests of ${names.get(host)} are missing: ${stderr || `it has ended with ${status}`}`,
+          ),
+        );
+        process.exitCode = 1;
+      }
+      settle?.();
+    });
+    return { answer: Promise.race([answer, ended.then(() => undefined)]), ended };
+  });
+  try {
+    const answers = (await Promise.all(sessions.map(({ answer }) => answer))).flatMap((one) => one ?? []);
+    if (answers.length === 0) throw new Error("no agent could be queried");
+    if (answers.every(({ isOff }) => isOff))
+      throw new Error(
+        `this cluster has no log of requests; give it 'router' without 'requestLog: false', and run: npx ${COMMAND} deploy`,
+      );
+    first(answers);
+    waiting.forEach(later);
+    waiting = undefined;
+    await Promise.all(sessions.map(({ ended }) => ended));
+  } finally {
+    stop.abort();
+  }
+}

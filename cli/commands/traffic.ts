@@ -1,0 +1,185 @@
+import { Argument, Command, Option } from "commander";
+import { cluster } from "../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { mastersOf } from "../../client/cluster/launcher";
+import { newSignature } from "../../client/cluster/releases/checkout";
+import { recordChange } from "../../client/cluster/releases/record";
+import { declaredReplicas } from "../../client/cluster/replicas";
+import { serviceNames } from "../../client/cluster/service-names";
+import { askRules, blockScope, type KnownRules, ruleText } from "../../client/cluster/traffic-rules";
+import { readDuration } from "../../client/terminal/past-time";
+import { COMMAND, print, warn } from "../../client/terminal/print";
+import { bitsOf, networkText } from "../../lib/contracts/networks";
+import {
+  holds,
+  keyOf,
+  mergedRules,
+  MOST_ALLOWED,
+  MOST_RULES,
+  type TrafficRule,
+} from "../../lib/contracts/traffic-rules";
+import { clusterHelp } from "../command-line/help";
+import { parser, repeated } from "../command-line/parsers";
+
+interface TrafficOptions {
+  /** In seconds. */
+  readonly for?: number;
+  readonly allow?: readonly string[];
+  readonly end?: boolean;
+  readonly json?: boolean;
+}
+
+type Subject = Pick<TrafficRule, "kind" | "target" | "environment">;
+
+const BLOCK_SEC = 3_600;
+const LONGEST_SEC = 365 * 86_400;
+
+const NETWORK_RULE =
+  "an address, or a network like 203.0.113.0/24 or 2001:db8::/64, of at most a /8 or an IPv6 /16";
+
+const duration = parser("a length of time from 1s to 365d, like 30m, 2h or 7d", (text) => {
+  const seconds = readDuration(text);
+  return seconds && seconds <= LONGEST_SEC ? seconds : undefined;
+});
+
+const HELP = `
+A blocked client gets status 403 from all routes; published ports stay open.
+During maintenance, visitors get 503 and the route's unavailablePage, while the
+service keeps running. Behind a trusted proxy, the visitor's address counts.
+Setting a block or maintenance again replaces its time and its --allow list.
+
+--json prints an array with these fields for each one that holds:
+  kind, target     block and a network, or maintenance and a service
+  environment      present if a block is only for that environment
+  allowed          the addresses and networks that may pass
+  time, until      in seconds since 1970; until is absent if it has no end
+  person           who has set it
+
+Examples:
+  $ npx ${COMMAND} traffic block 203.0.113.7 --for 2h
+  $ npx ${COMMAND} traffic maintenance web --allow 198.51.100.0/24
+  $ npx ${COMMAND} traffic maintenance web --end
+${clusterHelp("all routers have applied it", "a router has not confirmed it yet; the masters keep trying")}`;
+
+export const command: Command = new Command("traffic")
+  .description(
+    "Block addresses, or turn maintenance on for services, at once and without a deploy. " +
+      "Both outlast deploys and reboots. Without arguments, list them.",
+  )
+  .addArgument(new Argument("[action]", "what to set or end").choices(["block", "maintenance"]))
+  .argument("[target...]", "addresses or networks to block; services or applications for maintenance")
+  .option(
+    "--for <time>",
+    "like 30m or 7d (default: 1h for a block; maintenance lasts until you end it)",
+    duration,
+  )
+  .option(
+    "--allow <network>",
+    "let an address or a network pass the maintenance; repeatable",
+    repeated(parser(NETWORK_RULE, readNetwork)),
+  )
+  .addOption(new Option("--end", "end it instead").conflicts(["for", "allow"]))
+  .option("--json", "print the list as JSON, for programs")
+  .addHelpText("after", HELP)
+  .action(async (kind: Subject["kind"] | undefined, typed: string[], options: TrafficOptions) => {
+    checkArguments(kind, typed, options);
+    const networks = kind === "block" ? typed.map(blockedNetwork) : [];
+    const deployed = await cluster();
+    const known = await askRules(deployed);
+    if (kind === undefined) return list(known.current, options);
+    const subjects =
+      kind === "block"
+        ? [...new Set(networks)].map((target) => ({ kind, target, environment: blockScope(deployed) }))
+        : (await servicesFor(deployed, typed, known, options)).map((target) => ({ kind, target }));
+    await change(deployed, subjects, known, options);
+  });
+
+function checkArguments(kind: string | undefined, typed: readonly string[], options: TrafficOptions): void {
+  if (kind === undefined && (options.for ?? options.allow ?? options.end) !== undefined)
+    throw new Error("--for, --allow and --end need block or maintenance");
+  if (kind === undefined) return;
+  if (typed.length === 0) throw new Error(`${kind} needs ${kind === "block" ? "an address" : "a service"}`);
+  if (options.json) throw new Error("--json is for the list, which has no arguments");
+  if (kind === "block" && options.allow) throw new Error("--allow is for maintenance");
+  if ((options.allow?.length ?? 0) > MOST_ALLOWED)
+    throw new Error(`--allow takes at most ${MOST_ALLOWED} networks, got ${options.allow?.length}`);
+}
+
+/** A typo in its length must not concern everyone. IPv6 addresses that begin with 0 only stand for IPv4 addresses. */
+function readNetwork(text: string): string | undefined {
+  const bits = bitsOf(text);
+  return bits !== undefined && /^(?:4.{8}|6(?!0{16}).{16})/.test(bits) ? networkText(bits) : undefined;
+}
+
+function blockedNetwork(text: string): string {
+  const network = readNetwork(text);
+  if (network === undefined) throw new Error(`block needs ${NETWORK_RULE}, got ${JSON.stringify(text)}`);
+  return network;
+}
+
+function list(rules: readonly TrafficRule[], { json }: TrafficOptions): void {
+  if (json) print(JSON.stringify(rules));
+  else print(rules.map(ruleText).join("\n") || "nothing is blocked or in maintenance");
+}
+
+/** The maintenance of a service that was removed can still be ended. */
+async function servicesFor(
+  deployed: DeployedCluster,
+  typed: readonly string[],
+  { current }: KnownRules,
+  { end }: TrafficOptions,
+): Promise<string[]> {
+  const replicas = await declaredReplicas(deployed);
+  const closed = current.filter(({ kind }) => end && kind === "maintenance").map(({ target }) => target);
+  const names = serviceNames(typed, [...replicas, ...closed]);
+  const routed = names.filter(
+    (name) => closed.includes(name) || replicas.some((one) => one.service === name && one.routed),
+  );
+  if (routed.length === 0)
+    throw new Error(`maintenance needs a service with routes, got ${names.join(", ")}`);
+  return routed;
+}
+
+async function change(
+  deployed: DeployedCluster,
+  subjects: readonly Subject[],
+  { now, all }: KnownRules,
+  options: TrafficOptions,
+): Promise<void> {
+  const by = newSignature();
+  const earlier = new Map(all.map((rule) => [keyOf(rule), rule]));
+  const rules = subjects.map((subject): TrafficRule => {
+    const before = earlier.get(keyOf(subject));
+    const time = Math.max(Math.floor(now), (before?.time ?? 0) + 1);
+    const seconds = options.for ?? (subject.kind === "block" ? BLOCK_SEC : undefined);
+    const until = seconds && Math.ceil(now) + seconds;
+    // Also if it does not hold: a master that has not answered may know better.
+    if (options.end) return { ...subject, time, until: before?.until ?? until, isEnded: true };
+    return { ...subject, allowed: options.allow, time, until, person: by.person };
+  });
+  const holding = mergedRules([...all, ...rules], now).filter((rule) => holds(rule, now));
+  if (!options.end && holding.length > MOST_RULES)
+    throw new Error(
+      `a cluster takes at most ${MOST_RULES} blocks, got ${holding.length}; block networks instead`,
+    );
+  const { missed } = await mastersOf(deployed).all("add-traffic-rules", { rules });
+  if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
+  const late = await mastersOf(deployed).any("late-routers", {});
+  for (const rule of rules)
+    print(options.end ? endText(rule, earlier.get(keyOf(rule)), now) : ruleText(rule));
+  const names = subjects.filter(({ kind }) => kind === "maintenance").map(({ target }) => target);
+  if (names.length > 0)
+    await recordChange(deployed, { action: "maintenance", names, detail: options.end ? "off" : "on", by });
+  if (late.length === 0) return;
+  warn(`these routers have not confirmed it yet: ${late.join(", ")}; see npx ${COMMAND} status`);
+  process.exitCode = 1;
+}
+
+function endText(
+  { kind, target, environment }: TrafficRule,
+  before: TrafficRule | undefined,
+  now: number,
+): string {
+  const what = `${kind} of ${target}${environment ? ` in ${environment}` : ""}`;
+  return before && holds(before, now) ? `the ${what} has ended` : `there was no ${what}`;
+}

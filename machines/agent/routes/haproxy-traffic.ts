@@ -1,0 +1,79 @@
+/** The lines of HAProxy's configuration that log requests, limit them, and refuse them for a block or for maintenance. */
+import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
+import {
+  MAINTENANCE_HEADER,
+  MAINTENANCE_PAGE,
+  MAINTENANCE_RETRY_SEC,
+  marksOf,
+} from "../../../lib/contracts/traffic-rules";
+import type { Route } from "../../runtime/router/routes";
+import { LOG_FORMAT } from "../request-log/lines";
+import { quoted } from "./haproxy-changes";
+
+/** One subscriber has a whole /64 of IPv6 addresses. */
+const COUNTED_CLIENT = "var(txn.client),ipmask(32,64)";
+
+/** A full table forgets its oldest client. */
+const MOST_CLIENTS = "100k";
+
+export const ACME_CHALLENGE = "{ path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }";
+
+/** For the frontend. @param socket undefined if the log is turned off */
+export function logging(socket?: string): string[] {
+  const ids = [
+    "  unique-id-format %[uuid]",
+    `  http-request set-header ${REQUEST_ID_HEADER} %[unique-id]`,
+    `  http-after-response set-header ${REQUEST_ID_HEADER} %[unique-id]`,
+  ];
+  if (socket === undefined) return ids;
+  return [
+    ...ids,
+    `  log ${socket} len 2048 format raw local0`,
+    `  log-format "${LOG_FORMAT}"`,
+    "  option dontlognull",
+  ];
+}
+
+/** For the frontend. The map has no file: `copies.lua` fills it, so that a change needs no reload, and reaches kept connections too. */
+export const VERDICT = `  http-request set-var(txn.verdict) var(txn.client),map_ip(/dev/null)
+  http-request set-var(txn.challenge) bool(1) if { var(txn.verdict) -m found } METH_GET ${ACME_CHALLENGE}`;
+
+/** The first lines of a backend. */
+export function* admission({ task, requestLog, responseTimeoutSec }: Route): Iterable<string> {
+  if (responseTimeoutSec !== undefined) yield `  timeout server ${responseTimeoutSec}s`;
+  if (requestLog === false) yield "  http-request set-log-level silent";
+  yield `  http-request return status 403 content-type text/plain string "Your address is blocked.\\n" if { var(txn.verdict) -m sub ${marksOf(task).blocks.join(" ")} }`;
+}
+
+const tableOf = (index: number, number: number): string => `limit${index}-${number}`;
+
+/** The sections that count the requests of each client. */
+export function limitTables({ rateLimits = [] }: Route, index: number): string[] {
+  return rateLimits.map(
+    ({ periodSec }, number) =>
+      `\nbackend ${tableOf(index, number)}\n  stick-table type ipv6 size ${MOST_CLIENTS} expire ${periodSec}s store gpc0,gpc0_rate(${periodSec}s)`,
+  );
+}
+
+/** Only requests that pass all limits count, so a client that waits for `Retry-After` gets through. */
+export function* limits({ rateLimits = [] }: Route, index: number): Iterable<string> {
+  for (const [number, { path, requests, periodSec }] of rateLimits.entries()) {
+    // Applications take /LOGIN, /login/, /login;a and /login.json for /login.
+    const test = path
+      ? ` if { var(txn.path) -i -m reg '^${path.replace(/\./g, "[.]")}([^a-z0-9_-]|$)' }`
+      : "";
+    yield `  http-request track-sc${number} ${COUNTED_CLIENT} table ${tableOf(index, number)}${test}`;
+    yield `  http-request return status 429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec} if { sc_gpc0_rate(${number}) ge ${requests} }`;
+  }
+  for (const number of rateLimits.keys()) yield `  http-request sc-inc-gpc0(${number})`;
+}
+
+/** An application that orders its own certificate still gets the challenges. */
+export function maintenance({ task, page = MAINTENANCE_PAGE, redirectTo }: Route): string[] {
+  if (redirectTo !== undefined) return [];
+  const headers = `hdr Cache-Control no-store hdr Retry-After ${MAINTENANCE_RETRY_SEC} hdr ${MAINTENANCE_HEADER} 1`;
+  return [
+    `  http-request return status 503 content-type "text/html; charset=utf-8" ${headers} string ${quoted(page)}` +
+      ` if { var(txn.verdict) -m sub ${marksOf(task).maintenance} } !{ var(txn.challenge) -m found }`,
+  ];
+}

@@ -1,0 +1,41 @@
+/** The file `traffic-rules.json` has this master's blocks and maintenance, and the recent ones that have ended. */
+import { attempt } from "../../../lib/contracts/attempt";
+import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import { sha256 } from "../../../lib/contracts/hash";
+import { mergedRules, RULES_PREFIX, type TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { parseJson } from "../../runtime/model/definition";
+import type { Host, Store } from "../../runtime/system/ports";
+import { holding } from "../commands/command";
+import { handOverFile, readHandOver } from "../hand-over/files";
+
+export const rulesFile = ({ paths }: Store): string => `${paths.root}/traffic-rules.json`;
+
+const handedNames = ({ files, paths }: Store): string[] =>
+  files.list(paths.handOver).filter((name) => name.startsWith(RULES_PREFIX));
+
+/** With the rules of the masters that this one replaces. A damaged file counts as empty, and the other masters make up for it. */
+export function readRules(host: Host, more: readonly TrafficRule[] = []): TrafficRule[] {
+  const own = parseJson<TrafficRule[]>(host.files.read(rulesFile(host))) ?? [];
+  const handed = handedNames(host).flatMap((name) => readHandOver(host, name)?.trafficRules ?? []);
+  return mergedRules([...own, ...handed, ...more], host.clock.now());
+}
+
+/** Returns whether that has changed a file. It also takes in the rules that were handed over, and drops those that are too old. */
+export async function addRules(host: Host, more: readonly TrafficRule[]): Promise<boolean> {
+  const { files } = host;
+  const merged = (): string => JSON.stringify(readRules(host, more));
+  // One that cannot be read is still being written.
+  const handed = handedNames(host).filter((name) => readHandOver(host, name) !== undefined);
+  const isNew = merged() !== (files.read(rulesFile(host)) ?? "[]");
+  if (isNew) await holding(host, "traffic-rules", async () => files.write(rulesFile(host), merged()));
+  // The launcher's process may lack the right. To merge them again does no harm.
+  for (const name of handed) attempt(() => files.remove(handOverFile(host, name)));
+  return isNew;
+}
+
+/** A new master gets the rules of each old one, so different ones need different names. */
+export function rulesHandOver(host: Host): HandOver[] {
+  const trafficRules = readRules(host);
+  const hash = sha256(JSON.stringify(trafficRules)).slice(0, 16);
+  return trafficRules.length === 0 ? [] : [{ name: `${RULES_PREFIX}${hash}`, hash, trafficRules }];
+}

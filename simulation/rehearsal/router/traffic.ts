@@ -1,0 +1,106 @@
+/** Simulates the lines of `machines/agent/routes/haproxy-traffic.ts`. */
+import { spawn } from "node:child_process";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Writable } from "node:stream";
+import { attempt } from "../../../lib/contracts/attempt";
+import { contains } from "../../../lib/contracts/networks";
+import { marksOf } from "../../../lib/contracts/traffic-rules";
+import type { Route } from "./routes";
+
+/** Node cannot send datagrams to such a socket. Its path is relative, because it may have at most 108 characters. */
+const SEND = 'socket S, AF_UNIX, SOCK_DGRAM, 0; send S, $_, 0, pack_sockaddr_un("log.sock") while <STDIN>';
+
+/** What the file `copies` says about a client of a service. */
+export function verdictOn(
+  client: string,
+  service: string,
+  copies: string,
+): "block" | "maintenance" | undefined {
+  // The smallest networks come first.
+  const [, , verdict = ""] =
+    [...copies.matchAll(/^(\S+) gets (\S+)$/gm)].find(([, network = ""]) => contains(network, client)) ?? [];
+  const { blocks, maintenance } = marksOf(service);
+  if (blocks.some((mark) => verdict.includes(mark))) return "block";
+  return verdict.includes(maintenance) ? "maintenance" : undefined;
+}
+
+/** Counts the requests of each client. HAProxy estimates the same sliding window. */
+export class Limits {
+  /** The times of the requests that have passed, in milliseconds, by the limit and the client. */
+  private readonly passed = new Map<object, Map<string, number[]>>();
+
+  /** Counts a request, or returns the seconds for `Retry-After`. */
+  public refusal(
+    { rateLimits = [] }: Route,
+    client: string,
+    url: string,
+    now = Date.now(),
+  ): number | undefined {
+    const sent = url.replace(/\?.*/, "");
+    const asked = (attempt(() => decodeURIComponent(sent)) ?? sent).replace(/\/+/g, "/").toLowerCase();
+    const counted = rateLimits
+      .filter(
+        ({ path = "" }) => asked.startsWith(path.toLowerCase()) && !/^[\w-]/.test(asked.slice(path.length)),
+      )
+      .map((limit) => {
+        const clients = this.passed.get(limit) ?? new Map<string, number[]>();
+        const times = clients.get(client)?.filter((time) => time > now - limit.periodSec * 1000) ?? [];
+        this.passed.set(limit, clients.set(client, times));
+        return { ...limit, times };
+      });
+    const reached = counted.find(({ times, requests }) => times.length >= requests);
+    if (reached === undefined) for (const { times } of counted) times.push(now);
+    return reached?.periodSec;
+  }
+}
+
+/** A request on its way through the router. */
+export interface Passage {
+  readonly id: string;
+  /** The name of its backend, and the address of the replica that has got it. */
+  backend: string;
+  server: string;
+}
+
+/** Sends HAProxy's line for each request to the real program of the agent, which writes the log. */
+export class LogSender {
+  private readonly lines: Writable;
+
+  /** @param folder has the socket */
+  constructor(folder: string) {
+    const sender = spawn("perl", ["-MSocket", "-e", SEND], {
+      cwd: folder,
+      stdio: ["pipe", "ignore", "ignore"],
+    });
+    this.lines = sender.on("error", () => undefined).stdin.on("error", () => undefined);
+  }
+
+  /** Sends the line when the answer has ended. */
+  public watch(request: IncomingMessage, response: ServerResponse, passage: Passage): void {
+    const { socket, method, url = "/", headers } = request;
+    const [began, before, client] = [Date.now(), socket.bytesWritten, socket.remoteAddress];
+    const host = headers.host?.toLowerCase().replace(/\.?(:.*)?$/, "") || "-";
+    response.once("close", () => {
+      const status = response.headersSent ? response.statusCode : -1;
+      const figures = [status, socket.bytesWritten - before, Date.now() - began];
+      const { backend, server, id } = passage;
+      const words = [
+        Date.now(),
+        client,
+        client,
+        ...figures,
+        backend,
+        server,
+        id,
+        method,
+        url.split("?")[0],
+        host,
+      ];
+      this.lines.write(`${words.join(" ")}\n`);
+    });
+  }
+
+  public close(): void {
+    this.lines.end();
+  }
+}
