@@ -11,6 +11,7 @@ import { measureIsolation } from "./isolation/isolation";
 import { measureJobs } from "./jobs/jobs";
 import { measureLaunch } from "./launch";
 import { measureLauncher } from "./launcher/launcher";
+import { measureRequests } from "./requests/requests";
 import { withResults } from "../results/results-page";
 import { measureSynth } from "./synth";
 import { measureUpdate } from "./update/update";
@@ -30,6 +31,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   agents: measureAgents,
   jobs: measureJobs,
   isolation: measureIsolation,
+  requests: measureRequests,
 };
 
 /** Other names of parts. */

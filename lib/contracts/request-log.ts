@@ -12,8 +12,8 @@ export const REQUEST_ID_HEADER = "X-Request-Id";
 
 /** The fields of a line, in their order. Each is written as `NAME=VALUE`, with `-` if it is unknown. */
 export const FIELDS = [
-  ...["time", "client", "host", "method", "path", "status", "bytes", "ms"],
-  ...["service", "replica", "release", "commit", "id"],
+  ...["time", "service", "replica", "release", "commit", "client"],
+  ...["status", "bytes", "ms", "id", "method", "path", "host"],
 ] as const;
 
 /** The name of a field. */
@@ -28,26 +28,7 @@ const LINE = new RegExp(`^${FIELDS.map((name) => `${name}=([!-~]+)`).join(" ")}$
 /** Undefined for a damaged line. */
 export function parseLine(line: string): LoggedRequest | undefined {
   const match = LINE.exec(line);
-  if (match === null) return undefined;
-  // In one expression, because a search may read a million lines.
-  const [, time, client, host, method, path, status, bytes, ms, service, replica, release, commit, id] =
-    match;
-  const values = {
-    time,
-    client,
-    host,
-    method,
-    path,
-    status,
-    bytes,
-    ms,
-    service,
-    replica,
-    release,
-    commit,
-    id,
-  };
-  return values as LoggedRequest;
+  return match ? (Object.fromEntries(FIELDS.map((name, at) => [name, match[at + 1]])) as LoggedRequest) : undefined;
 }
 
 /** A longer path is cut. */
@@ -59,6 +40,9 @@ const TOKEN_LENGTH = 10;
 /** Such as `users`, `getUserName`, `oauth2`, `2026`, or letters beyond ASCII. */
 const WORD =
   /^(?:(?:[A-Z]?[a-z]{1,15}(?:[A-Z][a-z]{2,15}){0,4}|[A-Z]{1,7})?\d{0,2}|\d{1,8}|(?:[a-zA-Z]{0,8}%[89A-Fa-f]\w)+[a-z]{0,8})$/;
+
+/** A pattern for most of the paths that `maskedPath` leaves as they are. A blank must follow. No part fits both choices, so it fails quickly. */
+export const PLAIN_PATH = String.raw`(?=\S{1,${PATH_LENGTH}} )(?:/(?:[\w.-]{0,${TOKEN_LENGTH - 1}}|(?=[\w.-]{${TOKEN_LENGTH}})[a-z]{1,15}(?:[-_.][a-z]{1,15})*))+`;
 
 /**
  * A path as the log has it: without its query and parameters, and with `*` for each part that may be a secret. That is a part with `=`,

@@ -1,24 +1,35 @@
 import { environmentOf } from "../../../lib/contracts/environment-format";
 import { bitsOf } from "../../../lib/contracts/networks";
-import type { LoggedRequest, Query } from "../../../lib/contracts/request-log";
+import type { Query } from "../../../lib/contracts/request-log";
+import type { Line } from "./line";
 
-const isoOf = (ms: number): string => new Date(ms).toISOString();
-
-/** Whether a request meets the conditions of a query. */
-export function testOf(query: Query): (request: LoggedRequest) => boolean {
-  const { services, scope, statuses, path = "", leastMs = 0, id } = query;
-  const [since, until] = [isoOf(query.since ?? 0), query.until === undefined ? "~" : isoOf(query.until)];
+/** Whether a line meets the conditions of a query. */
+export function testOf(query: Query): (line: Line) => boolean {
+  const { services, scope, statuses, path, leastMs, id } = query;
+  const [since, until] = [query.since, query.until].map((ms) => (ms === undefined ? ms : new Date(ms).toISOString()));
   const network = query.client && bitsOf(query.client);
-  return (request) =>
-    request.time >= since &&
-    request.time < until &&
-    request.path.startsWith(path) &&
-    Number(request.ms) >= leastMs &&
-    (id === undefined || request.id === id) &&
-    (statuses === undefined || statuses.some((digits) => request.status.startsWith(digits))) &&
-    (services === undefined || services.includes(request.service)) &&
-    (scope === undefined || environmentOf(scope.names, request.service) === scope.chosen) &&
-    (!network || bitsOf(request.client)?.startsWith(network) === true);
+  const isInScope = remembering((service) => !scope || environmentOf(scope.names, service) === scope.chosen);
+  const isInNetwork = remembering((client) => bitsOf(client)?.startsWith(network ?? "") === true);
+  return (line) =>
+    (since === undefined || line.get("time") >= since) &&
+    (until === undefined || line.get("time") < until) &&
+    (path === undefined || line.get("path").startsWith(path)) &&
+    (leastMs === undefined || Number(line.get("ms")) >= leastMs) &&
+    (id === undefined || line.get("id") === id) &&
+    (statuses === undefined || statuses.some((digits) => line.get("status").startsWith(digits))) &&
+    (services === undefined || services.includes(line.get("service"))) &&
+    (scope === undefined || isInScope(line.get("service"))) &&
+    (network === undefined || isInNetwork(line.get("client")));
+}
+
+function remembering(test: (text: string) => boolean): (text: string) => boolean {
+  const known = new Map<string, boolean>();
+  return (text) => {
+    let result = known.get(text);
+    // A copy, or it would keep its whole file in memory.
+    if (result === undefined) known.set(Buffer.from(text).toString(), (result = test(text)));
+    return result;
+  };
 }
 
 /**

@@ -1,68 +1,72 @@
-import { maskedPath } from "../../../lib/contracts/request-log";
+import { maskedPath, PLAIN_PATH } from "../../../lib/contracts/request-log";
 import type { Rows } from "../../runtime/feed/table";
 
 /**
- * What HAProxy sends for a request, when that ends. The visitor's texts come last. Only the host may have blanks, and HAProxy accepts no
- * line break in it. A request that it cannot read has no variables.
+ * What HAProxy sends when a request ends. The visitor's texts come last. Only the host may have blanks, and HAProxy accepts no line break
+ * in it.
+ *
+ * @param hasProxies whether the client may be another than the peer. A request that HAProxy cannot read has only its peer
  */
-export const LOG_FORMAT =
-  "%[date(0,ms)] %[var(txn.client)] %ci %ST %B %Ta %b %si %ID %HM %HPO %[var(txn.host),bytes(0,254)]";
+export function logFormat(hasProxies: boolean): string {
+  const client = hasProxies ? "%[var(txn.client)] %ci" : "%ci";
+  return `%[date(0,ms)] %b %si client=${client} status=%ST bytes=%B ms=%Ta id=%ID method=%HM path=%HPO host=%[var(txn.host)]`;
+}
 
-const SENT =
-  /^(\d{10})(\d{3}) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) ([^\s:]+)(\S*) (\S+) (\S+) (\S+) (\S*) (.*)$/gm;
+const [METHOD, HOST] = ["[A-Z-]{1,20}", "[\\w.-]{1,253}"];
 
-const NO_SOURCE = "replica=- release=- commit=-";
+/** The time in seconds, its milliseconds, the backend with the server, and the client, of which the peer may follow. */
+const HEAD = String.raw`(\d{10})(\d{3}) (\S+ \S+) client=(?:- )?(\S+)(?: [\da-f.:]+)?`;
+
+/** The rest of a line that can stay as it is. Most can, and to take each apart would cost more than all else. */
+const PLAIN = String.raw` status=\d+ bytes=\d+ ms=\d+ id=\S+ method=${METHOD} path=${PLAIN_PATH} host=${HOST}\n`;
+
+/** The last choice takes HAProxy's other messages. */
+const SENT = new RegExp(String.raw`^${HEAD}(?:(?=${PLAIN})|( status=.*))|^.*\n`, "gm");
+
+const REST = new RegExp(
+  String.raw`^ status=(\S+) bytes=(\d+) ms=(\S+) id=(\S+) method=(?:(${METHOD})|\S*) path=(\S*)(?: host=(?:(${HOST})$)?)?`,
+);
 
 /** The status for a client that has gone before the answer, as in nginx. */
 const GONE = "499";
 
 /** The most replicas that are remembered after their end. */
-const MOST_KNOWN = 10_000;
+const MOST_ENDED = 10_000;
 
 /** Makes the lines of the log from those of HAProxy. */
 export class LogLines {
-  /** The fields for each address of a replica. One that has ended stays, because its last requests may come later. */
+  /** `REPLICA RELEASE COMMIT` by addresses. A replica that has ended stays, because its last requests may come later. */
   private sources = new Map<string, string>();
-  private readonly pathOf = remembering(maskedPath);
-  private readonly hostOf = remembering((host) => (/^[\w.-]{1,253}$/.test(host) ? host : "-"));
-  private readonly methodOf = remembering((method) => (/^[A-Z-]{1,20}$/.test(method) ? method : "-"));
-  private readonly timeOf = remembering((seconds) =>
-    new Date(Number(seconds) * 1000).toISOString().slice(0, 20),
-  );
 
   /** @param rows those of `SOURCES` */
   public learn(rows: Rows<string>): void {
-    if (this.sources.size > rows.size + MOST_KNOWN) this.sources = new Map();
-    for (const [address, row] of rows) {
-      const [replica, release, commit] = row.split(" ");
-      this.sources.set(address, `replica=${replica} release=${release} commit=${commit}`);
-    }
+    this.sources = new Map([...(this.sources.size > rows.size + MOST_ENDED ? [] : this.sources), ...rows]);
   }
 
-  /** Leaves out HAProxy's other messages. */
+  /** @param text whole lines */
   public of(text: string): string {
-    let lines = "";
-    // By index: this runs for each request, and Node's optimizer is off.
-    for (let at = SENT.exec(text) as string[] | null; at !== null; at = SENT.exec(text)) {
-      lines +=
-        `time=${this.timeOf(at[1] as string)}${at[2]}Z client=${at[3] === "-" ? at[4] : at[3]}` +
-        ` host=${this.hostOf(at[14] as string)} method=${this.methodOf(at[12] as string)}` +
-        ` path=${this.pathOf(at[13] as string)} status=${at[5] === "-1" ? GONE : at[5]} bytes=${at[6]}` +
-        ` ms=${at[7] === "-1" ? 0 : at[7]} service=${at[9] === "" ? "-" : at[8]}` +
-        ` ${this.sources.get(at[10] as string) ?? NO_SOURCE} id=${at[11]}\n`;
-    }
-    return lines;
+    const targets = new Map<string, string>();
+    let [second, time] = ["", ""];
+    return text.replace(SENT, (_, seconds?: string, ms?: string, target = "", client?: string, rest?: string) => {
+      if (seconds === undefined) return "";
+      if (seconds !== second) [second, time] = [seconds, new Date(Number(seconds) * 1000).toISOString().slice(0, 20)];
+      let fields = targets.get(target);
+      if (fields === undefined) targets.set(target, (fields = this.fieldsOf(target)));
+      return `time=${time}${ms}${fields}${client}${rest === undefined ? "" : cleaned(rest)}`;
+    });
+  }
+
+  /** All between the milliseconds and the client. Only the backends of routes have a colon. */
+  private fieldsOf(target: string): string {
+    const [backend = "", server = ""] = target.split(" ");
+    const [replica, release, commit] = (this.sources.get(server) ?? "- - -").split(" ");
+    const service = /^[^:]+(?=:)/.exec(backend)?.[0] ?? "-";
+    return `Z service=${service} replica=${replica} release=${release} commit=${commit} client=`;
   }
 }
 
-/** A key is a part of a batch, and keeps all of that in memory. So only a few are kept. */
-function remembering(compute: (text: string) => string): (text: string) => string {
-  const known = new Map<string, string>();
-  return (text) => {
-    let result = known.get(text);
-    if (result !== undefined) return result;
-    if (known.size >= 64) known.clear();
-    known.set(text, (result = compute(text)));
-    return result;
-  };
+function cleaned(rest: string): string {
+  const [, status, bytes, ms, id, method = "-", path = "", host = "-"] = REST.exec(rest) ?? [];
+  const figures = `status=${status === "-1" ? GONE : status} bytes=${bytes} ms=${ms === "-1" ? 0 : ms}`;
+  return ` ${figures} id=${id} method=${method} path=${maskedPath(path)} host=${host}`;
 }

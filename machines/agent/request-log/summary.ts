@@ -1,4 +1,5 @@
-import type { Counts, Found, Grouping, LoggedRequest } from "../../../lib/contracts/request-log";
+import type { Counts, Found, Grouping } from "../../../lib/contracts/request-log";
+import type { Line } from "./line";
 
 /** The most values that are counted at once, and that an answer has. A flood may have another path in each request. */
 const [MOST_COUNTED, MOST_SENT] = [100_000, 5_000];
@@ -11,16 +12,18 @@ export class Summary {
 
   constructor(private readonly top?: Grouping) {}
 
-  public add(request: LoggedRequest): void {
-    const { durations, top } = this;
-    const [ms, errors] = [Number(request.ms), request.status >= "5" ? 1 : 0];
-    if (request.status !== "101") durations.set(ms, (durations.get(ms) ?? 0) + 1);
-    for (const counts of top === undefined
-      ? [this.counts]
-      : [this.counts, this.group(valueOf(request, top))]) {
-      counts[0]++;
-      counts[1] += errors;
-    }
+  public add(line: Line): void {
+    const { counts, durations, top } = this;
+    const status = line.get("status");
+    const errors = status >= "5" ? 1 : 0;
+    const ms = Number(line.get("ms"));
+    if (status !== "101" && ms >= 0) durations.set(ms, (durations.get(ms) ?? 0) + 1);
+    counts[0]++;
+    counts[1] += errors;
+    if (top === undefined) return;
+    const group = this.group(valueOf(line, top));
+    group[0]++;
+    group[1] += errors;
   }
 
   public get result(): Found["summary"] {
@@ -41,7 +44,7 @@ export class Summary {
   }
 }
 
-function valueOf(request: LoggedRequest, top: Grouping): string {
-  if (top === "minute") return request.time.slice(0, 16);
-  return top === "release" ? `${request.release} ${request.commit}` : request[top];
+function valueOf(line: Line, top: Grouping): string {
+  if (top === "minute") return line.get("time").slice(0, 16);
+  return top === "release" ? `${line.get("release")} ${line.get("commit")}` : line.get(top);
 }

@@ -7,7 +7,7 @@ import {
   marksOf,
 } from "../../../lib/contracts/traffic-rules";
 import type { Route } from "../../runtime/router/routes";
-import { LOG_FORMAT } from "../request-log/lines";
+import { logFormat } from "../request-log/lines";
 import { quoted } from "./haproxy-changes";
 
 /** One subscriber has a whole /64 of IPv6 addresses. */
@@ -19,7 +19,7 @@ const MOST_CLIENTS = "100k";
 export const ACME_CHALLENGE = "{ path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }";
 
 /** For the frontend. @param socket undefined if the log is turned off */
-export function logging(socket?: string): string[] {
+export function logging(socket: string | undefined, hasProxies: boolean): string[] {
   const ids = [
     "  unique-id-format %[uuid]",
     `  http-request set-header ${REQUEST_ID_HEADER} %[unique-id]`,
@@ -29,7 +29,7 @@ export function logging(socket?: string): string[] {
   return [
     ...ids,
     `  log ${socket} len 2048 format raw local0`,
-    `  log-format "${LOG_FORMAT}"`,
+    `  log-format "${logFormat(hasProxies)}"`,
     "  option dontlognull",
   ];
 }

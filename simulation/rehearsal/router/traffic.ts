@@ -82,21 +82,10 @@ export class LogSender {
     const host = headers.host?.toLowerCase().replace(/\.?(:.*)?$/, "") || "-";
     response.once("close", () => {
       const status = response.headersSent ? response.statusCode : -1;
-      const figures = [status, socket.bytesWritten - before, Date.now() - began];
+      const figures = `status=${status} bytes=${socket.bytesWritten - before} ms=${Date.now() - began}`;
       const { backend, server, id } = passage;
-      const words = [
-        Date.now(),
-        client,
-        client,
-        ...figures,
-        backend,
-        server,
-        id,
-        method,
-        url.split("?")[0],
-        host,
-      ];
-      this.lines.write(`${words.join(" ")}\n`);
+      const asked = `method=${method} path=${url.split("?")[0]} host=${host}`;
+      this.lines.write(`${Date.now()} ${backend} ${server} client=${client} ${figures} id=${id} ${asked}\n`);
     });
   }
 

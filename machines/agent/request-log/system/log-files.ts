@@ -44,6 +44,8 @@ export function roomIn(folder: string): number {
 /** Writes the log within its limits. A new process begins a new file, so it never continues half a line. */
 export class LogFiles {
   private readonly fileBytes: number;
+  /** Whether the last write has failed, perhaps in the middle of a line. */
+  private mayBeCut = false;
   private current?: { readonly path: string; readonly since: number; bytes: number };
 
   constructor(
@@ -66,7 +68,10 @@ export class LogFiles {
       this.current = current = { path: `${this.folder}/${Math.floor(now * 1000)}.log`, since: now, bytes: 0 };
     }
     current.bytes += lines.length;
-    appendFileSync(current.path, lines, { encoding: "latin1", mode: 0o600 });
+    const text = this.mayBeCut ? `\n${lines}` : lines;
+    this.mayBeCut = true;
+    appendFileSync(current.path, text, { encoding: "latin1", mode: 0o600 });
+    this.mayBeCut = false;
   }
 
   /** Deletes the files that are too old, and as many more as leave room for a whole new one. */

@@ -1,8 +1,9 @@
 import { spawnSync } from "child_process";
 import { closeSync, existsSync, openSync, readFileSync, readSync } from "fs";
 import { attempt } from "../../../../lib/contracts/attempt";
-import { type Found, type LoggedRequest, parseLine, type Query } from "../../../../lib/contracts/request-log";
+import type { Found, Query } from "../../../../lib/contracts/request-log";
 import { patternsOf, testOf } from "../conditions";
+import { Line } from "../line";
 import { Summary } from "../summary";
 import { listFiles, type LogFile } from "./log-files";
 
@@ -12,31 +13,20 @@ const LATE_MS = 60_000;
 /** Searches the log in a folder. */
 export function search(folder: string, query: Query): Found {
   if (!existsSync(folder)) return { isOff: true };
-  const { tail, top } = query;
+  const { tail, top, since = 0, until = Infinity } = query;
   const [lines, summary] = [[] as string[], new Summary(top)];
-  for (const [line, request] of tail === 0 ? [] : matches(folder, query)) {
-    if (tail === undefined) summary.add(request);
-    // A copy, or it would keep its whole file in memory.
-    else if (lines.push(Buffer.from(line).toString()) >= tail) break;
-  }
-  return tail === undefined ? { summary: summary.result } : { lines: lines.reverse() };
-}
-
-/** The newest first. */
-function* matches(folder: string, query: Query): Iterable<[string, LoggedRequest]> {
-  const { since = 0, until = Infinity } = query;
   const [isMeant, patterns] = [testOf(query), patternsOf(query)];
-  const files = listFiles(folder).filter(
-    ({ begin, end }) => end > since - LATE_MS && begin < until + LATE_MS,
-  );
+  const files = listFiles(folder).filter(({ begin, end }) => end > since - LATE_MS && begin < until + LATE_MS);
   for (const file of files.reverse()) {
-    const lines = candidates(file, patterns).split("\n");
-    // What follows the last line break is still being written.
-    for (let index = lines.length - 2; index >= 0; index--) {
-      const request = parseLine(lines[index] as string);
-      if (request !== undefined && isMeant(request)) yield [lines[index] as string, request];
+    if (lines.length === tail) break;
+    const line = new Line(candidates(file, patterns));
+    while (lines.length !== tail && line.back()) {
+      if (!isMeant(line)) continue;
+      if (tail === undefined) summary.add(line);
+      else lines.push(line.text);
     }
   }
+  return tail === undefined ? { summary: summary.result } : { lines: lines.reverse() };
 }
 
 /** grep sorts most lines out far sooner than we could read them. A file may be deleted at any time. */
@@ -61,12 +51,10 @@ export function newLines(folder: string, query: Query): () => string[] {
     return listFiles(folder).flatMap(({ path, bytes }) => {
       const from = before.get(path) ?? 0;
       const text = bytes > from ? (attempt(() => readPart(path, from, bytes)) ?? "") : "";
-      const complete = text.slice(0, text.lastIndexOf("\n") + 1);
-      read.set(path, from + complete.length);
-      return complete.split("\n").filter((line) => {
-        const request = parseLine(line);
-        return request !== undefined && isMeant(request);
-      });
+      const [line, lines] = [new Line(text), [] as string[]];
+      read.set(path, from + text.lastIndexOf("\n") + 1);
+      while (line.back()) if (isMeant(line)) lines.push(line.text);
+      return lines.reverse();
     });
   };
 }
