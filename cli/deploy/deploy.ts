@@ -90,11 +90,7 @@ export async function deployStacks(
 ): Promise<void> {
   const { signal } = session.stop;
   if (options.migrateState) await moveStates(runners, true, signal);
-  // so that no machine is created if a later stack cannot get its providers or its state
-  const known: StackRunner[] = [];
-  for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
-  // the first stack fails early enough by itself
-  for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
+  const known = await prepareAll(runners, signal);
   const results = new Results(session, runners);
   const room = new JobRoom();
   const hear = (line: string): void => [results, room].forEach((one) => one.hear(line));
@@ -143,6 +139,19 @@ export async function deployStacks(
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
   moves.warn();
   await room.warn(deployed, signal);
+}
+
+/**
+ * Prepares all stacks first, so that no machine is created if a later one cannot get its providers or its state.
+ *
+ * @returns the stacks that were prepared already
+ */
+async function prepareAll(runners: readonly StackRunner[], signal: AbortSignal): Promise<StackRunner[]> {
+  const known: StackRunner[] = [];
+  for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
+  // the first stack fails early enough by itself
+  for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
+  return known;
 }
 
 /** A stack without changes may still have followers that an interrupted pull has not restarted. */

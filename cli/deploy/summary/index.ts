@@ -50,20 +50,11 @@ export interface DeployPlan
  * @param asked from `askAgents`
  */
 export function summarize(
-  {
-    plan = {},
-    template,
-    pulls,
-    promoted,
-    pending,
-    access,
-    notes: known = [],
-    knownImages,
-    origin,
-  }: DeployPlan,
+  deployPlan: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
+  const { plan = {}, template, pulls, promoted, pending, access, knownImages, origin } = deployPlan;
   const whole = changesOf(plan, template);
   const all = withoutGuards(whole);
   // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
@@ -108,7 +99,7 @@ export function summarize(
       .flatMap(([cluster, answer]) =>
         answer === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],
       )
-      .concat(notes, known),
+      .concat(notes, deployPlan.notes ?? []),
     ...(openings.length > 0 && { openings }),
     ...(origin && { commits: origin.commits }),
     ...(pulls && { pulls }),

@@ -118,14 +118,8 @@ export class Launcher extends Construct implements ClusterLauncher {
     // A comment: Terraform ignores it, and `cdktf-mesos-tools draw` and `reach` read it.
     new RawBlock(this, "Summary", () => ({ "//": { mesos: { [scope.node.path]: this.summary() } } }));
     const { hosts: masters, machines } = props;
-    const output = {
-      ...props,
-      cluster: scope,
-      masters,
-      agents: [],
-      shared: machines && this.shared,
-      ...machines,
-    };
+    const shared = machines && this.shared;
+    const output = { ...props, cluster: scope, masters, agents: [], shared, ...machines };
     this.output = new ClusterOutput(this, "Output", output);
     UrlsOutput.of(this).add(() => originsOf(this.specs, () => this.entrance()));
     provideNullProvider(this);
