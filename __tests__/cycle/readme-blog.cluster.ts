@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
 import { writeProject } from "../compose/projects";
 import { describeTerraform } from "../support/terraform";
 import { writeReadmeBlog } from "../cli/new-project/support";
@@ -13,6 +16,7 @@ describeTerraform("the README's blog", () => {
       if (heading === "Start on one server") {
         await checkFromOutside(kept);
         await checkLostVolume(kept);
+        await checkRequests(kept);
       }
     } finally {
       await kept.end();
@@ -62,4 +66,39 @@ async function checkLostVolume(kept: KeptProject): Promise<void> {
   expect(await run("stop web db")).toMatchObject({ code: 0 });
   expect(await run(deploy)).toMatchObject({ code: 0 });
   await inVolume("mv away data");
+}
+
+async function checkRequests(kept: KeptProject): Promise<void> {
+  const run = (line: string) => kept.shell(`CDKTF_MESOS_URL_CHECK=on node_modules/.bin/cdktf-mesos ${line}`);
+  const statusOf = async (path = "") => (await fetch(kept.url + path)).status;
+  await kept.shell(`sed -i 's|port: 80|&, rateLimits: [{ path: "/login", requests: 2 }]|' main.ts`);
+  expect(await run("start web db")).toMatchObject({ code: 0 });
+  expect(await run("traffic maintenance web")).toMatchObject({ code: 0 });
+
+  expect(await run("deploy --auto-approve")).toMatchObject({
+    code: 0,
+    output: expect.not.stringContaining("cannot open"),
+  });
+  expect(await statusOf()).toBe(503);
+  expect((await run("status")).output).toContain("blog-web is in maintenance");
+  expect(await run("traffic maintenance web --end")).toMatchObject({ code: 0 });
+  expect([await statusOf("/login"), await statusOf("/login"), await statusOf("/login")]).toEqual([
+    200, 200, 429,
+  ]);
+
+  const follower = kept.startShell(
+    "exec node_modules/.bin/cdktf-mesos requests web --follow --json --tail 1",
+  );
+  const lines = createInterface({ input: follower.stdout as Readable })[Symbol.asyncIterator]();
+  const next = async (): Promise<unknown> => JSON.parse((await lines.next()).value as string);
+  expect(await next()).toMatchObject({ path: "/login", status: 429 });
+  const { headers } = await fetch(`${kept.url}/reset/9f86d081884c7d659a2f?key=1`);
+  expect(await next()).toMatchObject({
+    id: headers.get("x-request-id"),
+    path: "/reset/*",
+    replica: "blog-web-1",
+    release: expect.stringMatching(/^\w{12}$/),
+  });
+  follower.kill("SIGINT");
+  expect(await once(follower, "exit")).toEqual([0, null]);
 }

@@ -1165,6 +1165,11 @@ export const TEXTS: Places<string> = {
     put: (stack, taskPath) => route(stack, { taskPath }),
     named: "routes.taskPath",
   },
+  "RouteRateLimit.path": {
+    like: ["/seven"],
+    put: (stack, path) => route(stack, { rateLimits: [{ requests: 1, path }] }),
+    named: "routes.rateLimits.path",
+  },
   "RouteRedirect.pattern": {
     like: ["/seven/(.*)"],
     put: (stack, pattern) => route(stack, { redirects: [{ pattern, location: "/" }] }),
@@ -1498,6 +1503,31 @@ export const NUMBERS: Places<number> = {
     like: [8081],
     put: (stack, taskPort) => publish(stack, { taskPort }),
     named: "publishedPorts.taskPort",
+  },
+  "RouteRateLimit.requests": {
+    like: [10],
+    put: (stack, requests) => route(stack, { rateLimits: [{ requests }] }),
+    named: "routes.rateLimits.requests",
+  },
+  "RouteRateLimit.periodSec": {
+    like: [10],
+    put: (stack, periodSec) => route(stack, { rateLimits: [{ requests: 1, periodSec }] }),
+    named: "routes.rateLimits.periodSec",
+  },
+  "RouterOptions.requestLogDays": {
+    like: [10],
+    put: (stack, requestLogDays) => router(stack, { requestLogDays }),
+    named: "router.requestLogDays",
+  },
+  "RouterOptions.requestLogMiB": {
+    like: [10],
+    put: (stack, requestLogMiB) => router(stack, { requestLogMiB }),
+    named: "router.requestLogMiB",
+  },
+  "TaskRoute.responseTimeoutSec": {
+    like: [10],
+    put: (stack, responseTimeoutSec) => route(stack, { responseTimeoutSec }),
+    named: "routes.responseTimeoutSec",
   },
   "TaskRoute.port": {
     like: [81],

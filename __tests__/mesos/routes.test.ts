@@ -214,6 +214,17 @@ describe("the routes of a task", () => {
     ["'routes.unavailablePage' must be text without NUL characters", { unavailablePage: "\0" }],
     ["'routes.password' must be a string, got an object", { password: {} as never }],
     ["'routes.unavailablePage' must be the page itself", { unavailablePage: "./503.html" }],
+    ["'routes.rateLimits' must be at most 3, got 4", { rateLimits: Array(4).fill({ requests: 1 }) }],
+    ["'routes.rateLimits.requests' must be a whole number from 1", { rateLimits: [{ requests: 0 }] }],
+    [
+      "'routes.rateLimits.periodSec' must be a whole number from 1",
+      { rateLimits: [{ requests: 1, periodSec: 0.5 }] },
+    ],
+    [
+      "'routes.rateLimits.path' must be within the route */api",
+      { path: "/api", rateLimits: [{ requests: 1, path: "/apis" }] },
+    ],
+    ["'routes.responseTimeoutSec' must be a whole number from 1 to 3600", { responseTimeoutSec: 3601 }],
     ["'routes.certificate' must be made by RouteCertificate", { certificate: "none" as never }],
     ["'routes.certificate' must come with 'host'", { certificate: RouteCertificate.automatic() }],
     [

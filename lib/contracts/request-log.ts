@@ -28,7 +28,9 @@ const LINE = new RegExp(`^${FIELDS.map((name) => `${name}=([!-~]+)`).join(" ")}$
 /** Undefined for a damaged line. */
 export function parseLine(line: string): LoggedRequest | undefined {
   const match = LINE.exec(line);
-  return match ? (Object.fromEntries(FIELDS.map((name, at) => [name, match[at + 1]])) as LoggedRequest) : undefined;
+  return match
+    ? (Object.fromEntries(FIELDS.map((name, at) => [name, match[at + 1]])) as LoggedRequest)
+    : undefined;
 }
 
 /** A longer path is cut. */

@@ -14,7 +14,14 @@ const used = () => listFiles(folder).reduce((sum, { bytes }) => sum + bytes, 0);
 
 function add(own: Partial<LoggedRequest>, count = 1): void {
   now += 1000;
-  const usual = { time: new Date(now).toISOString(), service: "web", client: "192.0.2.1", status: "200", ms: "5", path: "/" };
+  const usual = {
+    time: new Date(now).toISOString(),
+    service: "web",
+    client: "192.0.2.1",
+    status: "200",
+    ms: "5",
+    path: "/",
+  };
   const values: Partial<LoggedRequest> = { ...usual, ...own };
   files.append(`${FIELDS.map((name) => `${name}=${values[name] ?? "-"}`).join(" ")}\n`.repeat(count));
   utimesSync(listFiles(folder).at(-1)?.path ?? "", now / 1000, now / 1000);
@@ -99,8 +106,14 @@ describe("a search", () => {
   it("counts requests, errors and values, and the durations of all but WebSockets", () => {
     const { counts, durations = [], groups } = search(folder, { top: "release" }).summary ?? {};
 
-    expect([counts, durations.map(([ms]) => ms)]).toEqual([[4, 1], [1200, 5, 900]]);
-    expect(groups).toEqual([["- -", [3, 0]], ["R1 1a2b3c4", [1, 1]]]);
+    expect([counts, durations.map(([ms]) => ms)]).toEqual([
+      [4, 1],
+      [1200, 5, 900],
+    ]);
+    expect(groups).toEqual([
+      ["- -", [3, 0]],
+      ["R1 1a2b3c4", [1, 1]],
+    ]);
   });
 
   it("follows whole new lines once, into a new file", () => {

@@ -38,16 +38,22 @@ describe("the path in the log", () => {
     ["base64url", 15],
     ["base64url", 22],
   ] as const)("hides 2,000 tokens in %s with %i characters", (encoding, length) => {
-    const tokens = Array.from({ length: 2000 }, (_, at) => createHash("sha256").update(`${at}`).digest(encoding).slice(0, length));
+    const tokens = Array.from({ length: 2000 }, (_, at) =>
+      createHash("sha256").update(`${at}`).digest(encoding).slice(0, length),
+    );
 
-    expect(tokens.filter((token) => maskedPath(`/${token}`) !== "/*").length).toBeLessThanOrEqual(length < 16 ? 10 : 0);
+    expect(tokens.filter((token) => maskedPath(`/${token}`) !== "/*").length).toBeLessThanOrEqual(
+      length < 16 ? 10 : 0,
+    );
   });
 });
 
 describe("a line of the log", () => {
   it("is one printable line with the masked path, whatever the path and the host are", () => {
     const text = (...more: string[]) =>
-      fc.array(fc.constantFrom(..."/aZ9-_.=%;\u001b\u009b\t", "abcdefghi", ...more), { maxLength: 30 }).map((all) => all.join(""));
+      fc
+        .array(fc.constantFrom(..."/aZ9-_.=%;\u001b\u009b\t", "abcdefghi", ...more), { maxLength: 30 })
+        .map((all) => all.join(""));
     const property = fc.property(text(), text(" ", " status=500", " host=a"), (path, host) => {
       const request = lineOf(sent(`/${path.replace(/\t/g, "#09")}`, host));
 
@@ -62,13 +68,21 @@ describe("a line of the log", () => {
     lines.learn(new Map([["10.32.0.2", "web-1 R1 1a2b3c4"]]));
     lines.learn(new Map([["10.32.0.3", "web-1 R2 -"]]));
 
-    expect(lineOf(sent("/"), lines)).toMatchObject({ time: "2027-01-15T08:00:00.123Z", service: "web", replica: "web-1", release: "R1", commit: "1a2b3c4" });
+    expect(lineOf(sent("/"), lines)).toMatchObject({
+      time: "2027-01-15T08:00:00.123Z",
+      service: "web",
+      replica: "web-1",
+      release: "R1",
+      commit: "1a2b3c4",
+    });
   });
 
   it.each([
     ["2001:db8::1 10.0.0.1", "2001:db8::1"],
     ["- 10.0.0.1", "10.0.0.1"],
-  ])("takes the client of %s", (both, client) => expect(lineOf(sent("/", "a", undefined, both))?.client).toBe(client));
+  ])("takes the client of %s", (both, client) =>
+    expect(lineOf(sent("/", "a", undefined, both))?.client).toBe(client),
+  );
 
   it("has 499 for a client that has gone", () => {
     expect(lineOf(sent("/", "a", "status=-1 bytes=0 ms=-1"))).toMatchObject({ status: "499", ms: "0" });
@@ -77,6 +91,8 @@ describe("a line of the log", () => {
   it("is not made of other messages", () => {
     const lines = new LogLines();
 
-    expect(lines.of(`Proxy web stopped.\n${sent("/a")}\n${sent("/b=")}Proxy\n`)).toBe(lines.of(sent("/a")) + lines.of(sent("/b=")));
+    expect(lines.of(`Proxy web stopped.\n${sent("/a")}\n${sent("/b=")}Proxy\n`)).toBe(
+      lines.of(sent("/a")) + lines.of(sent("/b=")),
+    );
   });
 });

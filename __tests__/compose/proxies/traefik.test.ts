@@ -128,6 +128,20 @@ describe("a middleware", () => {
     ]);
   });
 
+  it.each([
+    ["average=100 burst=50", 100, 1],
+    ["average=5 period=1m burst=10", 10, 120],
+    ["average=3 period=1h30m", 3, 5400],
+    ["average=1 period=100ms", 10, 1],
+    ["average=6 period=60", 6, 60],
+    ["extractorFunc=client.ip rateSet.a.average=5 rateSet.a.period=3s", 5, 3],
+    ["average=0 burst=5", 0, 0],
+  ])("turns ratelimit with %s into %i requests in %i s", (options, requests, periodSec) => {
+    const [route] = routesOf(labelled(...through(...options.split(" ").map((one) => `ratelimit.${one}`))));
+
+    expect(route?.rateLimits).toEqual(requests === 0 ? undefined : [{ requests, periodSec }]);
+  });
+
   it("strips a prefix only where it is, and needs both lists of a chain", () => {
     const parts = [
       "a.ipallowlist.sourcerange=10.0.0.0/8,2001:db8:1::/48,fd00::/8",
@@ -146,7 +160,15 @@ describe("a middleware", () => {
   it.each([
     [through("forwardauth.address=http://auth"), "would be open"],
     [through("plugin.bouncer.enabled=true"), "would be open"],
-    [through("ratelimit.average=5"), "no such middleware"],
+    [through("inflightreq.amount=5"), "no such middleware"],
+    [through("ratelimit.average=five"), "must be a whole number"],
+    [through("ratelimit.average=5", "ratelimit.period=soon"), "must be a duration"],
+    [through("ratelimit.average=5", "ratelimit.period=48h"), "at most a day"],
+    [through("ratelimit.average=5", "ratelimit.sourcecriterion.ipstrategy.depth=1"), "router.trustedProxies"],
+    [
+      through("ratelimit.average=5", "ratelimit.sourcecriterion.requestheadername=a"),
+      "only by the client's address",
+    ],
     [through("constructor.a=1"), "no such middleware"],
     [through("basicauth.users=ann:plain"), "htpasswd -nB"],
     [through("basicauth.usersfile=/users"), "not on this computer"],

@@ -17,12 +17,19 @@ export interface RequestFigures {
 export async function measureRequests(): Promise<Findings> {
   if (process.getuid?.() !== 0) throw new Error("requests needs root; run: sudo npm run bench -- requests");
   const missing = ["haproxy", "wrk"].find((program) => !isOnPath(program));
-  if (missing !== undefined) throw new Error(`requests needs ${missing} on PATH; run: sudo .ci/install-tools`);
+  if (missing !== undefined)
+    throw new Error(`requests needs ${missing} on PATH; run: sudo .ci/install-tools`);
   const { throughput, searches } = await inOwnNetwork<RequestFigures>(join(__dirname, "measure.ts"));
   const { share, parts, logged } = throughput;
   const costs = Object.entries(parts).map(([name, cost]) => `${name} ${(100 * cost).toFixed(1)} %`);
-  const rows = searches.map(({ options, found, seconds, grepSeconds }) => [`\`${options}\``, String(found), ratio(seconds, grepSeconds)]);
-  const slowest = Math.max(...searches.filter(({ isSummary }) => !isSummary).map((one) => one.seconds / one.grepSeconds));
+  const rows = searches.map(({ options, found, seconds, grepSeconds }) => [
+    `\`${options}\``,
+    String(found),
+    ratio(seconds, grepSeconds),
+  ]);
+  const slowest = Math.max(
+    ...searches.filter(({ isSummary }) => !isSummary).map((one) => one.seconds / one.grepSeconds),
+  );
   return {
     text: [
       `The log adds this to the processor time of a request: ${costs.join(", ")}. It has ${(100 * logged).toFixed(1)} % of the requests.`,

@@ -38,7 +38,10 @@ export function measureSearches(root: string, program: string): Search[] {
   const timed = (...command: string[]): number => {
     const script = `TIMEFORMAT='%3U %3S'; { time "$@" >${output}; } 2>&1`;
     const env = { PATH: process.env.PATH, LC_ALL: "C", CDKTF_MESOS_SYSTEM_FOLDER: root };
-    const [user = 0, system = 0] = execFileSync("bash", ["--norc", "-c", script, "bash", ...command], { env }).toString().split(" ").map(Number);
+    const [user = 0, system = 0] = execFileSync("bash", ["--norc", "-c", script, "bash", ...command], { env })
+      .toString()
+      .split(" ")
+      .map(Number);
     return user + system;
   };
   return SEARCHES.map(([options, query, pattern]) => {
@@ -61,7 +64,10 @@ export function measureSearches(root: string, program: string): Search[] {
 /** One request in a thousand meets each condition. Returns the files. */
 function writeLog(folder: string): string[] {
   let now = START;
-  const [lines, files] = [new LogLines(), new LogFiles(folder, { days: 1, mebibytes: LOG_MIB }, { now: () => now / 1000 })];
+  const [lines, files] = [
+    new LogLines(),
+    new LogFiles(folder, { days: 1, mebibytes: LOG_MIB }, { now: () => now / 1000 }),
+  ];
   lines.learn(new Map([["10.32.0.2", "web-1 0123456789ab 1a2b3c4"]]));
   for (let first = 0; first < LINES; first += BATCH) {
     const batch = Array.from({ length: BATCH }, (_, at) => sentLine(first + at));
@@ -78,7 +84,8 @@ function writeLog(folder: string): string[] {
 
 /** As HAProxy sends it. */
 function sentLine(number: number): string {
-  const rare = <Value>(rest: number, value: Value, usual: Value): Value => (number % 1000 === rest ? value : usual);
+  const rare = <Value>(rest: number, value: Value, usual: Value): Value =>
+    number % 1000 === rest ? value : usual;
   const client = rare(1, "203.0.113.7", `198.51.${number % 61}.${number % 251}`);
   const id = randomUUID();
   const figures = `status=${rare(2, 500, 200)} bytes=${300 + (number % 40_000)} ms=${rare(3, 1500, number % 90)}`;

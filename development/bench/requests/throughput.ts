@@ -37,7 +37,10 @@ function request() last = last % #all + 1; return all[last] end\n`;
 /** The processor time of a process and its threads, in nanoseconds. */
 function timeOf(pid: number | undefined): number {
   const threads = readdirSync(`/proc/${pid}/task`);
-  return threads.reduce((sum, id) => sum + parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8"), 10), 0);
+  return threads.reduce(
+    (sum, id) => sum + parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8"), 10),
+    0,
+  );
 }
 
 /** Loads a router with the log and one without it in turn. @param program the agent's bundle */
@@ -47,9 +50,16 @@ export async function measureThroughput(root: string, program: string): Promise<
   let sent = 0;
   const costs = async (port: number, pids: readonly (number | undefined)[]): Promise<number[]> => {
     const before = pids.map(timeOf);
-    const { stdout } = await promisify(execFile)("wrk", ["-t1", "-c16", "-d1", `-s${root}/paths.lua`, `https://127.0.0.1:${port}`]);
+    const { stdout } = await promisify(execFile)("wrk", [
+      "-t1",
+      "-c16",
+      "-d1",
+      `-s${root}/paths.lua`,
+      `https://127.0.0.1:${port}`,
+    ]);
     const requests = Number(/(\d+) requests in/.exec(stdout)?.[1]);
-    if (!(requests > 0) || stdout.includes("Non-2xx")) throw new Error(`all requests must succeed, got: ${stdout}`);
+    if (!(requests > 0) || stdout.includes("Non-2xx"))
+      throw new Error(`all requests must succeed, got: ${stdout}`);
     if (port === LOGGING_PORT) sent += requests;
     await sleep(200);
     return pids.map((pid, at) => (timeOf(pid) - (before[at] ?? 0)) / requests);
@@ -60,7 +70,9 @@ export async function measureThroughput(root: string, program: string): Promise<
     pairs.push((await costs(LOGGING_PORT, [logging, receiver, writer])).map((cost) => cost / baseline));
   }
   const part = (at: number): number => median(pairs.map((pair) => pair[at] ?? 0));
-  const lines = listFiles(root + LOG_FOLDER).map(({ path }) => readFileSync(path, "latin1").split("\n").length - 1);
+  const lines = listFiles(root + LOG_FOLDER).map(
+    ({ path }) => readFileSync(path, "latin1").split("\n").length - 1,
+  );
   return {
     share: median(pairs.map((pair) => 1 / pair.reduce((sum, cost) => sum + cost))),
     parts: { HAProxy: part(0) - 1, "`receive-log`": part(1), "the agent's program": part(2) },
@@ -76,7 +88,8 @@ async function start(root: string, program: string): Promise<Record<string, numb
     writeFileSync(file, text);
     return file;
   };
-  const haproxy = (name: string, text: string) => spawn("haproxy", ["-f", write(`${root}/${name}.cfg`, text)]).pid;
+  const haproxy = (name: string, text: string) =>
+    spawn("haproxy", ["-f", write(`${root}/${name}.cfg`, text)]).pid;
   const router = (port: number) => {
     const route = { task: "web", copies: 1, path: "", port: TASK_PORT, certificate: "none" } as const;
     const own = { ...paths, private: dirname(write(`${root}/${port}/empty`, "")) };
@@ -89,7 +102,8 @@ async function start(root: string, program: string): Promise<Record<string, numb
   execFileSync("sysctl", ["net.unix.max_dgram_qlen=512"]);
   mkdirSync(`${root}/run`);
   execFileSync("mount", ["-t", "tmpfs", "run", `${root}/run`]);
-  const certificate = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -keyout - -out -";
+  const certificate =
+    "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -keyout - -out -";
   const pem = execFileSync("openssl", certificate.split(" "), { stdio: "pipe" }).toString();
   write(paths.certificateList, `${write(`${root}/certificate.pem`, pem)}\n`);
   cpSync(ROUTER, dirname(dirname(paths.lua)), { recursive: true });
@@ -99,7 +113,8 @@ async function start(root: string, program: string): Promise<Record<string, numb
   write(paths.replicas, `web 10.0.0.2 ${TASK_PORT} web-1\n`);
   write(paths.state, "1 id\n");
   write(`${root}/paths.lua`, PATHS);
-  const options = readFileSync(`${ROUTER}/systemd/mesos-router-follow.service`, "utf8").match(/(?<= )--[\w=-]+/g) ?? [];
+  const options =
+    readFileSync(`${ROUTER}/systemd/mesos-router-follow.service`, "utf8").match(/(?<= )--[\w=-]+/g) ?? [];
   const env = { PATH: process.env.PATH, CDKTF_MESOS_SYSTEM_FOLDER: root };
   const writer = spawn(process.execPath, [...options, program, "routes"], { env, stdio: "ignore" }).pid;
   haproxy("task", TASK);

@@ -6,7 +6,9 @@ import type { Line } from "./line";
 /** Whether a line meets the conditions of a query. */
 export function testOf(query: Query): (line: Line) => boolean {
   const { services, scope, statuses, path, leastMs, id } = query;
-  const [since, until] = [query.since, query.until].map((ms) => (ms === undefined ? ms : new Date(ms).toISOString()));
+  const [since, until] = [query.since, query.until].map((ms) =>
+    ms === undefined ? ms : new Date(ms).toISOString(),
+  );
   const network = query.client && bitsOf(query.client);
   const isInScope = remembering((service) => !scope || environmentOf(scope.names, service) === scope.chosen);
   const isInNetwork = remembering((client) => bitsOf(client)?.startsWith(network ?? "") === true);

@@ -47,13 +47,17 @@ export class LogLines {
   public of(text: string): string {
     const targets = new Map<string, string>();
     let [second, time] = ["", ""];
-    return text.replace(SENT, (_, seconds?: string, ms?: string, target = "", client?: string, rest?: string) => {
-      if (seconds === undefined) return "";
-      if (seconds !== second) [second, time] = [seconds, new Date(Number(seconds) * 1000).toISOString().slice(0, 20)];
-      let fields = targets.get(target);
-      if (fields === undefined) targets.set(target, (fields = this.fieldsOf(target)));
-      return `time=${time}${ms}${fields}${client}${rest === undefined ? "" : cleaned(rest)}`;
-    });
+    return text.replace(
+      SENT,
+      (_, seconds?: string, ms?: string, target = "", client?: string, rest?: string) => {
+        if (seconds === undefined) return "";
+        if (seconds !== second)
+          [second, time] = [seconds, new Date(Number(seconds) * 1000).toISOString().slice(0, 20)];
+        let fields = targets.get(target);
+        if (fields === undefined) targets.set(target, (fields = this.fieldsOf(target)));
+        return `time=${time}${ms}${fields}${client}${rest === undefined ? "" : cleaned(rest)}`;
+      },
+    );
   }
 
   /** All between the milliseconds and the client. Only the backends of routes have a colon. */

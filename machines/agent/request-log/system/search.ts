@@ -16,7 +16,9 @@ export function search(folder: string, query: Query): Found {
   const { tail, top, since = 0, until = Infinity } = query;
   const [lines, summary] = [[] as string[], new Summary(top)];
   const [isMeant, patterns] = [testOf(query), patternsOf(query)];
-  const files = listFiles(folder).filter(({ begin, end }) => end > since - LATE_MS && begin < until + LATE_MS);
+  const files = listFiles(folder).filter(
+    ({ begin, end }) => end > since - LATE_MS && begin < until + LATE_MS,
+  );
   for (const file of files.reverse()) {
     if (lines.length === tail) break;
     const line = new Line(candidates(file, patterns));

@@ -1,0 +1,110 @@
+import { command } from "../../../cli/commands/traffic";
+import { cluster } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { print } from "../../../client/terminal/print";
+import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { answerRequests } from "../../support/fake-launcher";
+
+jest.mock("../../../client/cluster/chosen-cluster");
+jest.mock("../../../client/cluster/launcher/sessions");
+jest.mock("../../../client/terminal/print");
+
+const NOW = 1_800_000_000;
+const REPLICAS = [
+  { service: "blog-web", application: "blog", routed: true },
+  { service: "blog-db", application: "blog" },
+  { service: "staging-blog-web", application: "staging-blog", routed: true },
+];
+let rules: TrafficRule[];
+let late: string[];
+
+async function traffic(line: string, chosen = "production"): Promise<string> {
+  jest.clearAllMocks();
+  const deployed = { masters: ["master"], scope: { names: ["staging"], chosen } };
+  jest.mocked(cluster).mockResolvedValue(deployed as unknown as DeployedCluster);
+  answerRequests((request, params) => {
+    if (request === "add-traffic-rules") rules.push(...(params.rules as TrafficRule[]));
+    return { "traffic-rules": { now: NOW, rules }, status: REPLICAS, "late-routers": late }[
+      request as string
+    ];
+  });
+  await command
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined })
+    .parseAsync(line.split(" ").filter(Boolean), { from: "user" });
+  return jest.mocked(print).mock.calls.join("\n");
+}
+
+const listed = async (chosen?: string) => JSON.parse(await traffic("--json", chosen)) as TrafficRule[];
+
+beforeEach(() => ([rules, late] = [[], []]));
+afterEach(() => (process.exitCode = undefined));
+
+describe("the command traffic", () => {
+  it("blocks networks for an hour, and ends a block under any spelling, even in the same second", async () => {
+    expect(await traffic("block 203.0.113.7/24 2001:DB8:0::1")).toMatch(
+      /^203.0.113.0\/24 is blocked until .*\n2001:db8::1 is/,
+    );
+    expect(await traffic("block 2001:db8::1/128 192.0.2.1 --end")).toBe(
+      "the block of 2001:db8::1 has ended\nthere was no block of 192.0.2.1",
+    );
+
+    expect(await listed()).toMatchObject([{ kind: "block", target: "203.0.113.0/24", until: NOW + 3600 }]);
+  });
+
+  it("turns maintenance on for the services of an application that have routes, without an end", async () => {
+    await traffic("maintenance blog --allow 192.0.2.1 --allow 2001:db8::/64");
+
+    expect(await listed()).toEqual([
+      {
+        kind: "maintenance",
+        target: "blog-web",
+        allowed: ["192.0.2.1", "2001:db8::/64"],
+        time: NOW,
+        person: expect.any(String),
+      },
+    ]);
+  });
+
+  it("ends the maintenance of a service that was removed", async () => {
+    rules = [{ kind: "maintenance", target: "gone", time: NOW + 50 }];
+    await traffic("maintenance gone --end");
+
+    expect(await traffic("")).toBe("nothing is blocked or in maintenance");
+  });
+
+  it("keeps staging away from production's routes and rules", async () => {
+    await traffic("block 192.0.2.1");
+    await traffic("maintenance web");
+    await traffic("block 192.0.2.2", "staging");
+    await traffic("maintenance web", "staging");
+    await traffic("block 192.0.2.1 --end", "staging");
+    const targets = async (chosen?: string) =>
+      (await listed(chosen)).map(({ target, environment = "all" }) => `${target} ${environment}`).sort();
+
+    expect(await targets()).toEqual(["192.0.2.1 all", "blog-web all"]);
+    expect(await targets("staging")).toEqual(["192.0.2.1 all", "192.0.2.2 staging", "staging-blog-web all"]);
+  });
+
+  it("exits with 1 if a router has not confirmed", async () => {
+    late = ["agent"];
+    await traffic("block 192.0.2.1");
+
+    expect(process.exitCode).toBe(1);
+  });
+
+  it.each([
+    ["block", "needs an address"],
+    ["block example.com", "block needs an address, or a network"],
+    ["block 203.0.113.7/2", "at most a /8"],
+    ["block ::ffff:0:0/96", "at most a /8"],
+    ["block 192.0.2.1 --for 0s", "from 1s to 365d"],
+    ["block 192.0.2.1 --allow 192.0.2.2", "--allow is for maintenance"],
+    ["maintenance db", "needs a service with routes"],
+    ["maintenance staging-blog-web", "must be a deployed service"],
+    ["--end", "need block or maintenance"],
+  ])("refuses %s", async (line, message) => {
+    await expect(traffic(line)).rejects.toThrow(message);
+    expect(rules).toEqual([]);
+  });
+});
