@@ -155,7 +155,13 @@ async function change(
     const until = seconds && Math.ceil(now) + seconds;
     // Also if it does not hold: a master that has not answered may know better.
     if (options.end) return { ...subject, time, until: before?.until ?? until, isEnded: true };
-    return { ...subject, allowed: options.allow, time, until, person: by.person };
+    return {
+      ...subject,
+      allowed: options.allow && [...new Set(options.allow)],
+      time,
+      until,
+      person: by.person,
+    };
   });
   const holding = mergedRules([...all, ...rules], now).filter((rule) => holds(rule, now));
   if (!options.end && holding.length > MOST_RULES)

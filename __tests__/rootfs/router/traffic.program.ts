@@ -298,6 +298,21 @@ describe("limits", () => {
     expect(await statuses("http://login.lan/", [bot, bot, bot])).toEqual([401, 401, 429]);
   });
 
+  it("reach a client whose body comes late over HTTP/2", async () => {
+    const bot = newClient();
+    await statuses("http://limited.lan/api", [bot, bot]);
+    const socket = await router.connectTls("limited.lan", "h2", bot.from);
+    const session = http2.connect("https://limited.lan", { createConnection: () => socket });
+    const stream = session.request({ ":path": "/api", ":method": "POST" }).resume();
+    const [answered, closed] = [once(stream, "response"), once(stream, "close")];
+    await sleep(200);
+    stream.end("body");
+    const [[headers]] = await Promise.all([answered, closed]);
+    session.close();
+
+    expect([headers[":status"], stream.rstCode]).toEqual([429, http2.constants.NGHTTP2_NO_ERROR]);
+  });
+
   it("let a client pass again after Retry-After", async () => {
     const bot = newClient();
     await becomes(() => statuses("http://brief.lan/", [bot, bot]), [expect.anything(), 429]);

@@ -63,7 +63,8 @@ export function* limits({ rateLimits = [] }: Route, index: number): Iterable<str
       ? ` if { var(txn.path) -i -m reg '^${path.replace(/\./g, "[.]")}([^a-z0-9_-]|$)' }`
       : "";
     yield `  http-request track-sc${number} ${COUNTED_CLIENT} table ${tableOf(index, number)}${test}`;
-    yield `  http-request return status 429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec} if { sc_gpc0_rate(${number}) ge ${requests} }`;
+    const answer = `429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec}`;
+    yield* refusal(answer, `{ sc_gpc0_rate(${number}) ge ${requests} }`);
   }
   for (const number of rateLimits.keys()) yield `  http-request sc-inc-gpc0(${number})`;
 }
@@ -72,8 +73,16 @@ export function* limits({ rateLimits = [] }: Route, index: number): Iterable<str
 export function maintenance({ task, page = MAINTENANCE_PAGE, redirectTo }: Route): string[] {
   if (redirectTo !== undefined) return [];
   const headers = `hdr Cache-Control no-store hdr Retry-After ${MAINTENANCE_RETRY_SEC} hdr ${MAINTENANCE_HEADER} 1`;
+  return refusal(
+    `503 content-type "text/html; charset=utf-8" ${headers} string ${quoted(page)}`,
+    `{ var(txn.verdict) -m sub ${marksOf(task).maintenance} } !{ var(txn.challenge) -m found }`,
+  );
+}
+
+/** Over HTTP/2, HAProxy cancels a stream whose body has not arrived yet, and the client then drops the answer. */
+function refusal(answer: string, test: string): string[] {
   return [
-    `  http-request return status 503 content-type "text/html; charset=utf-8" ${headers} string ${quoted(page)}` +
-      ` if { var(txn.verdict) -m sub ${marksOf(task).maintenance} } !{ var(txn.challenge) -m found }`,
+    `  http-request wait-for-body time 5s if ${test} { fc_http_major eq 2 }`,
+    `  http-request return status ${answer} if ${test}`,
   ];
 }
