@@ -10,9 +10,12 @@ export const [LOG_DAYS, LOG_MIB] = [7, 500];
 /** The task and the visitor get the id of a request in this header. */
 export const REQUEST_ID_HEADER = "X-Request-Id";
 
+// eslint-disable-next-line no-restricted-syntax -- a field, and not the folder of that name
+const CLIENT = "client";
+
 /** The fields of a line, in their order. Each is written as `NAME=VALUE`, with `-` if it is unknown. */
 export const FIELDS = [
-  ...["time", "service", "replica", "release", "commit", "client"],
+  ...["time", "service", "replica", "release", "commit", CLIENT],
   ...["status", "bytes", "ms", "id", "method", "path", "host"],
 ] as const;
 
@@ -64,7 +67,7 @@ function isToken(part: string): boolean {
 
 /** The fields by which requests can be counted. */
 export const GROUPINGS = [
-  "client",
+  CLIENT,
   "path",
   "host",
   "status",

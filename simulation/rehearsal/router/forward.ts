@@ -51,9 +51,8 @@ export function forward(
       resolve(true);
     });
     onward.once("response", (answer) => {
-      const headers = withHeaders(answer.headers, route.responseHeaders);
+      const headers = withHeaders(answer.headers, { ...route.responseHeaders, [REQUEST_ID]: "" });
       delete headers.connection;
-      delete headers[REQUEST_ID];
       pipeline(answer, response.writeHead(answer.statusCode ?? 502, headers), () => undefined);
       resolve(true);
     });
