@@ -156,6 +156,7 @@ describe("the public API", () => {
       "TaskLinkOptions",
       "RouteCertificate",
       "PathMatch",
+      "RouteRateLimit",
       "RouteRedirect",
       "TaskRoute",
       "ITaskRole",
