@@ -1,7 +1,7 @@
 import { Argument, Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { mastersOf } from "../../client/cluster/launcher";
+import { askAny, mastersOf } from "../../client/cluster/launcher";
 import { newSignature } from "../../client/cluster/releases/checkout";
 import { recordChange } from "../../client/cluster/releases/record";
 import { declaredReplicas } from "../../client/cluster/replicas";
@@ -132,9 +132,10 @@ async function servicesFor(
   const replicas = await declaredReplicas(deployed);
   const closed = current.filter(({ kind }) => end && kind === "maintenance").map(({ target }) => target);
   const names = serviceNames(typed, [...replicas, ...closed]);
-  const routed = names.filter(
-    (name) => closed.includes(name) || replicas.some((one) => one.service === name && one.routed),
-  );
+  const served = (await askAny(deployed, "declarations", {}))
+    .filter(({ routes }) => routes?.routes?.some(({ redirectTo }) => redirectTo === undefined))
+    .map(({ name }) => name);
+  const routed = names.filter((name) => closed.includes(name) || served.includes(name));
   if (routed.length === 0)
     throw new Error(`maintenance needs a service with routes, got ${names.join(", ")}`);
   return routed;

@@ -12,9 +12,13 @@ jest.mock("../../../client/terminal/print");
 const NOW = 1_800_000_000;
 const REPLICAS = [
   { service: "blog-web", application: "blog", routed: true },
-  { service: "blog-db", application: "blog" },
+  { service: "blog-db", application: "blog", routed: true },
   { service: "staging-blog-web", application: "staging-blog", routed: true },
 ];
+const DECLARED = REPLICAS.map(({ service: name }) => ({
+  name,
+  routes: name.endsWith("web") ? { routes: [{ port: 80 }] } : { ports: [{ port: 5432 }] },
+}));
 let rules: TrafficRule[];
 let late: string[];
 
@@ -24,9 +28,12 @@ async function traffic(line: string, chosen = "production"): Promise<string> {
   jest.mocked(cluster).mockResolvedValue(deployed as unknown as DeployedCluster);
   answerRequests((request, params) => {
     if (request === "add-traffic-rules") rules.push(...(params.rules as TrafficRule[]));
-    return { "traffic-rules": { now: NOW, rules }, status: REPLICAS, "late-routers": late }[
-      request as string
-    ];
+    return {
+      "traffic-rules": { now: NOW, rules },
+      status: REPLICAS,
+      declarations: DECLARED,
+      "late-routers": late,
+    }[request as string];
   });
   await command
     .exitOverride()
