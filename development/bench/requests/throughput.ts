@@ -22,6 +22,8 @@ export interface Throughput {
 const ROUTER = join(__dirname, "../../../lib/mesos/access/routes/node");
 const [PAIRS, PLAIN_PORT, LOGGING_PORT, TASK_PORT] = [21, 81, 82, 3000];
 
+const LEAST_REQUESTS = 1000;
+
 /** A small answer, so that the log weighs much. */
 const TASK = `frontend task
   mode http
@@ -43,6 +45,18 @@ function timeOf(pid: number | undefined): number {
   );
 }
 
+/** Returns the number of requests. On a busy machine, a short run would consist of handshakes, so it takes longer there. */
+async function load(root: string, port: number): Promise<number> {
+  let requests = 0;
+  for (let seconds = 1; requests < LEAST_REQUESTS; seconds *= 2) {
+    const options = ["-t1", "-c16", `-d${seconds}`, `-s${root}/paths.lua`, `https://127.0.0.1:${port}`];
+    const { stdout } = await promisify(execFile)("wrk", options);
+    requests += Number(/(\d+) requests in/.exec(stdout)?.[1]);
+    if (seconds > 8 || stdout.includes("Non-2xx")) throw new Error(`the router must answer, got: ${stdout}`);
+  }
+  return requests;
+}
+
 /** Loads a router with the log and one without it in turn. @param program the agent's bundle */
 export async function measureThroughput(root: string, program: string): Promise<Throughput> {
   const { plain, logging, writer } = await start(root, program);
@@ -50,16 +64,7 @@ export async function measureThroughput(root: string, program: string): Promise<
   let sent = 0;
   const costs = async (port: number, pids: readonly (number | undefined)[]): Promise<number[]> => {
     const before = pids.map(timeOf);
-    const { stdout } = await promisify(execFile)("wrk", [
-      "-t1",
-      "-c16",
-      "-d1",
-      `-s${root}/paths.lua`,
-      `https://127.0.0.1:${port}`,
-    ]);
-    const requests = Number(/(\d+) requests in/.exec(stdout)?.[1]);
-    if (!(requests > 0) || stdout.includes("Non-2xx"))
-      throw new Error(`all requests must succeed, got: ${stdout}`);
+    const requests = await load(root, port);
     if (port === LOGGING_PORT) sent += requests;
     await sleep(200);
     return pids.map((pid, at) => (timeOf(pid) - (before[at] ?? 0)) / requests);
