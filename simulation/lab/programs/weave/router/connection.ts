@@ -64,6 +64,11 @@ export class Connection {
     return this.options.outbound;
   }
 
+  /** Address of this end, without a port. */
+  public get ownAddress(): string {
+    return (this.options.socket.localAddress ?? "").replace(/^::ffff:/, "");
+  }
+
   /** Address and port of the other end. */
   public get address(): string {
     const { remoteAddress = "", remotePort = 0 } = this.options.socket;

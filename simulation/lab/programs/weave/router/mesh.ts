@@ -36,7 +36,7 @@ interface Retry {
 
 interface MeshEvents {
   /** A peer has connected or disconnected; its address has no port. */
-  linked: [address: string];
+  linked: [address: string, own: string];
   unlinked: [address: string];
   gossip: [from: string, gossip: Gossip];
 }
@@ -158,7 +158,7 @@ export class Mesh extends EventEmitter<MeshEvents> {
     this.note(hostOf(connection), "established", "");
     this.retries.delete(hostOf(connection));
     this.refresh();
-    this.emit("linked", hostOf(connection));
+    this.emit("linked", hostOf(connection), connection.ownAddress);
   }
 
   private hear(connection: Connection, gossip: Gossip): void {

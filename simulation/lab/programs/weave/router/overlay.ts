@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createSocket } from "node:dgram";
 import * as fs from "node:fs";
+import type { FirewallOptions } from "./firewall";
 
 /** The containers' bridge, and its port to the other machines. */
 const BRIDGE = "weave";
@@ -26,7 +27,7 @@ export class Overlay {
    *
    * @param isFast whether packets pass Open vSwitch
    */
-  constructor(name: string, mtu: number, subnet: string, isFast: boolean) {
+  constructor(name: string, mtu: number, isFast: boolean) {
     if (!exists(BRIDGE)) ip("link", "add", BRIDGE, "mtu", String(mtu), "address", name, "type", "bridge");
     if (exists(TUNNEL)) ip("link", "delete", TUNNEL);
     ip(
@@ -49,14 +50,6 @@ export class Overlay {
     if (isFast) connectBySwitch(mtu);
     else ip("link", "set", TUNNEL, "master", BRIDGE, "up");
     ip("link", "set", BRIDGE, "up");
-    // as real Weave: in front of the machine's own rules, and never among legacy ones
-    rule("filter", "FORWARD", "-i", BRIDGE, "-j", "ACCEPT");
-    rule("filter", "FORWARD", "-o", BRIDGE, "-j", "ACCEPT");
-    if (!run("iptables-nft-save").includes(":WEAVE "))
-      run("iptables-nft", "--wait", "-t", "nat", "-N", "WEAVE");
-    rule("nat", "POSTROUTING", "-j", "WEAVE");
-    rule("nat", "WEAVE", "!", "-s", subnet, "-d", subnet, "-j", "MASQUERADE");
-    rule("nat", "WEAVE", "-s", subnet, "!", "-d", subnet, "-j", "MASQUERADE");
   }
 
   /** Adds a peer to the tunnel. */
@@ -123,19 +116,22 @@ export function peerName(): string {
 /**
  * Makes the checks that real Weave makes before it creates its bridge.
  *
+ * @returns Docker's bridge with its address, if one is named
  * @throws Error when there is a bridge of the slower kind but the faster one is requested, or when Docker's bridge has no address
  * @see https://github.com/weaveworks/weave/blob/v2.8.1/net/bridge.go
  */
-export function checkBridges(noFastdp: boolean, dockerBridge: string | undefined): void {
+export function checkBridges(noFastdp: boolean, dockerBridge: string | undefined): FirewallOptions["docker"] {
   if (exists(BRIDGE) && !exists(SWITCH) && !noFastdp) {
     throw new Error(
       'Existing bridge type "bridge" is different than requested "bridged_fastdp". ' +
         "Please do 'weave reset' and try again",
     );
   }
-  if (dockerBridge === undefined) return;
+  if (dockerBridge === undefined) return undefined;
   const addresses = exists(dockerBridge) ? run("ip", "-4", "-oneline", "address", "show", dockerBridge) : "";
-  if (addresses === "") throw new Error("configuring iptables: Bridge has no IP address");
+  const [, address] = / inet ([\d.]+)/.exec(addresses) ?? [];
+  if (address === undefined) throw new Error("configuring iptables: Bridge has no IP address");
+  return { bridge: dockerBridge, address };
 }
 
 function exists(link: string): boolean {
@@ -144,14 +140,6 @@ function exists(link: string): boolean {
 
 function ip(...args: string[]): void {
   run("ip", ...args);
-}
-
-function rule(table: string, chain: string, ...args: string[]): void {
-  try {
-    run("iptables-nft", "--wait", "-t", table, "-C", chain, ...args);
-  } catch {
-    run("iptables-nft", "--wait", "-t", table, "-I", chain, ...args);
-  }
 }
 
 function run(program: string, ...args: string[]): string {
