@@ -5,6 +5,7 @@ import { hostTraffic } from "../../lib/mesos/cluster/hosts/host-traffic";
 import type { ClusterPort } from "../../lib/mesos/access/routes/published-ports";
 import { testStack } from "../support/stacks";
 import { NodeSandbox } from "./node-sandbox";
+import { type IptablesVersion, offerWeave, useIptables } from "./weave-rules";
 
 const owners = (name: string) => readFileSync(join(__dirname, "../drills/firewalls", name), "utf8");
 
@@ -30,13 +31,17 @@ opt/cdktf-mesos/bin/check-firewall traffic 2>first && echo 0 || echo $?
 [[ $(rules 2>&1) == "$before" ]]
 [[ -n $FOLLOW ]] || exit 0
 sed -n 's/^  sudo //p' first | bash -e
-opt/cdktf-mesos/bin/check-firewall`;
+opt/cdktf-mesos/bin/check-firewall
+eval "$THEN"`;
 
 /** Rules of nftables for input, with these lines. */
 const input = (...lines: string[]) =>
   `table inet own { chain input { type filter hook input priority 0; policy drop; ct state established accept; ${lines.join("; ")}; }; }\n`;
 
 const WEAVE = "meta l4proto { tcp, udp } th dport 6783-6784 accept; meta l4proto esp accept";
+
+const OWN_FILTER =
+  "table ip filter { chain own { type filter hook input priority 0; tcp dport { 23, 25 } drop; }; }\n";
 
 describe("check-firewall, with real rules", () => {
   let sandbox: NodeSandbox;
@@ -47,7 +52,8 @@ describe("check-firewall, with real rules", () => {
     role: "master" | "agent",
     load: string,
     rules: string,
-    { follow = false, accept = false, only = /./, ports = [] as ClusterPort[] } = {},
+    { follow = false, accept = false, only = /./, ports = [] as ClusterPort[], then = "" } = {},
+    version?: IptablesVersion,
   ) {
     sandbox = new NodeSandbox(role, "host");
     const [host] = role === "master" ? PLAN.masters : PLAN.agents;
@@ -61,7 +67,11 @@ describe("check-firewall, with real rules", () => {
     const lines = hostTraffic(host, PLAN, SHOP, undefined, ports).split(/(?<=\n)/);
     sandbox.write("traffic", lines.filter((line) => only.test(line)).join(""));
     sandbox.write("rules", rules);
-    sandbox.command("netfilter-persistent", "");
+    sandbox.write("etc/iptables/rules.v4", rules);
+    if (version !== undefined) {
+      useIptables(sandbox, version);
+      offerWeave(sandbox, host.address, role === "master" ? "192.168.1.12" : "192.168.1.11");
+    }
     if (accept) sandbox.write("etc/cdktf-mesos/accept-firewall", "");
     const user = process.getuid?.() === 0 ? "" : "--map-root-user";
     const script = sandbox.write("enter", `cd; exec unshare --net ${user} bash -c "$CHECK"`);
@@ -70,6 +80,7 @@ describe("check-firewall, with real rules", () => {
       LOAD: load,
       ADDRESS: host.address,
       FOLLOW: follow ? "yes" : "",
+      THEN: then,
       PATH: `${sandbox.path("bin")}:${process.env.PATH}:/usr/sbin`,
       XTABLES_LOCKFILE: sandbox.path("lock"),
     });
@@ -91,9 +102,8 @@ describe("check-firewall, with real rules", () => {
       "chain INPUT: -A INPUT -j REJECT --reject-with icmp-host-prohibited\n    tcp 6783 from 192.168.1.12, for Weave\n",
     );
     expect(said).toContain("    tcp 5050 from other nodes on the interface weave\n");
-    expect(said).toContain(
-      " -I INPUT -i weave -j ACCEPT\n  sudo netfilter-persistent save\nThen deploy again.",
-    );
+    expect(said).toContain(" -I INPUT -i weave -j ACCEPT\n  sudo sed -i ");
+    expect(said).toContain("-I INPUT -i weave -j ACCEPT\\n&|' /etc/iptables/rules.v4\nThen deploy again.");
   });
 
   it("finds it among legacy rules, but ignores that of FORWARD, which comes after Weave's", async () => {
@@ -183,6 +193,52 @@ describe("check-firewall, with real rules", () => {
     expect(await check("agent", "nft -f -", input(WEAVE), { accept, only: /^published .* 80 / })).toEqual({
       code,
       said: expect.stringContaining("input ip saddr 192.168.0.0/16 tcp dport 80 accept\n"),
+    });
+  });
+
+  describe.each(["1.8.7", "1.8.11"] as const)("while Weave runs, with iptables %s", (version) => {
+    const ofWeave = { only: / (6783|6784|0) |through|across/ };
+
+    it.each([
+      ["master", "no other rules", "true", ""],
+      ["agent", "a rule in iptables", "iptables -A INPUT -p tcp --dport 23 -j DROP", ""],
+      // iptables cannot list a table in which nft has made such a rule
+      ["agent", "a rule of nft in the same table", "nft -f -", OWN_FILTER],
+    ] as const)("is silent on a %s with %s", async (role, _, load, rules) => {
+      expect(await check(role, `${load}; start-weave`, rules, ofWeave, version)).toEqual({
+        code: 0,
+        said: "",
+      });
+    });
+
+    it("keeps an owner's rule that mentions Weave", async () => {
+      const accept = `iptables -A INPUT -p tcp --dport 6783 -m comment --comment "Weave Net" -j ACCEPT`;
+      const load = `${accept}; iptables -P INPUT DROP; start-weave`;
+
+      expect(await check("master", load, "", { only: / in tcp 6783 / }, version)).toEqual({
+        code: 0,
+        said: "",
+      });
+    });
+
+    it("names only the owner's rule, and its commands save none of Weave's", async () => {
+      // as after a reboot
+      const then =
+        "nft flush ruleset; iptables-restore <etc/iptables/rules.v4; opt/cdktf-mesos/bin/check-firewall";
+      const options = { follow: true, only: / in (udp|50) /, then };
+      const { code, said } = await check(
+        "master",
+        "iptables-restore; start-weave",
+        owners("oracle.rules"),
+        options,
+        version,
+      );
+
+      expect(code).toBe(1);
+      expect(said.match(/chain .*/g)).toEqual([
+        "chain INPUT: -A INPUT -j REJECT --reject-with icmp-host-prohibited",
+      ]);
+      expect(said + sandbox.read("etc/iptables/rules.v4")).not.toMatch(/WEAVE|-m policy|persistent save/);
     });
   });
 });

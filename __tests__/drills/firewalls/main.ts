@@ -8,7 +8,8 @@ import { PUBLISHED_PORT, TASK } from "./declared";
 function main(): void {
   const app = new App();
   const hosts = app.node.getContext("labFirewalls") as HostAddresses;
-  const cluster = addHostCluster(app, hosts, { clusterName: "walls" });
+  const cidrs = app.node.tryGetContext("labRouterCidrs") as string[] | undefined;
+  const cluster = addHostCluster(app, hosts, { clusterName: "walls", router: cidrs && { cidrs } });
   cluster.allowToAgents("Web", PUBLISHED_PORT, ["192.168.0.0/16"], "the web site");
   new MesosTask(cluster, "Web", {
     cluster,

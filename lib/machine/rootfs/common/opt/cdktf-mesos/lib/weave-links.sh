@@ -49,7 +49,8 @@ links_remove_rules() {
   local table
   for table in filter nat mangle; do
     "$1-save" 2>/dev/null | sed -n "/^\*$table\$/,/^COMMIT/p" | sed -En '
-      /^-A (WEAVE|(INPUT|OUTPUT|FORWARD|POSTROUTING) .*(-j WEAVE|Weave Net))|^-A FORWARD .*-[io] weave /s/^-A/-D/p
+      /^-A (WEAVE|(INPUT|OUTPUT|FORWARD|POSTROUTING) .*(-j WEAVE|Weave Net control port))|^-A FORWARD .*-[io] weave /s/^-A/-D/p
+      /^-A OUTPUT ! -p esp -m policy --dir out --pol none (-m mark --mark 0x20000\S+ )?-j DROP$/s/^-A/-D/p
       s/^:(WEAVE[^ ]*) .*/-X \1/p' | LC_ALL=C sort --stable --key=1,1 | xargs --no-run-if-empty -L 1 "$1" --wait --table "$table" || true
   done
 }

@@ -67,22 +67,23 @@ commands_firewalld() {
   printf '%s\n' "open sudo firewall-cmd --permanent $add" "keep sudo firewall-cmd --reload"
 }
 
+# A save of the live rules would keep the node's too. iptables 1.8.7 writes one of Weave's so that it drops all outgoing packets.
 commands_iptables() {
-  local insert="open sudo $1" match="-p $protocol"
-  if [[ $table != filter ]]; then insert+=" -t $table"; fi
-  insert+=" -I $chain"
+  local program=$1 match="-p $protocol" file=/etc/iptables/rules.v4 section="/^\*$table/,/^COMMIT/"
+  if [[ $table != filter ]]; then program+=" -t $table"; fi
   if ((port > 0)); then match+=" --dport $port"; fi
   case $dropped,$way,$interface in
-    answer,*) echo "$insert -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT" ;;
-    *,to-task,*) echo "$insert -o weave -m conntrack --ctstate DNAT -j ACCEPT" ;;
-    *,through,* | *,in,weave) echo "$insert -i weave -j ACCEPT" ;;
-    *,out,weave) echo "$insert -o weave -j ACCEPT" ;;
-    *) echo "$insert ${network:+-s $network }$match -j ACCEPT" ;;
+    answer,*) match="-m conntrack --ctstate RELATED,ESTABLISHED" ;;
+    *,to-task,*) match="-o weave -m conntrack --ctstate DNAT" ;;
+    *,through,* | *,in,weave) match="-i weave" ;;
+    *,out,weave) match="-o weave" ;;
+    *) match="${network:+-s $network }$match" ;;
   esac
-  if command -v netfilter-persistent >/dev/null; then
-    echo "keep sudo netfilter-persistent save"
+  echo "open sudo $program -I $chain $match -j ACCEPT"
+  if [[ $1 == iptables && $(sed -n "${section}p" "$file" 2>/dev/null) == *$'\n'":$chain "* ]]; then
+    printf '%s\n' "keep sudo sed -i '${section}s|^COMMIT|-I $chain $match -j ACCEPT\n&|' $file"
   else
-    echo "keep # add the same rules to the file from which this host loads its rules of iptables when it boots"
+    echo "keep # add the same rules to the file from which this host loads iptables at boot; do not save the live rules, which include Weave's"
   fi
 }
 

@@ -23,7 +23,15 @@ copy_is_needed() {
   {
     nft list ruleset | sed -E '/^table (inet|ip) cdktf_mesos(_addresses)? /,/^}/d'
     if copy_has_legacy; then iptables-legacy-save; fi
-  } 2>&1 | grep -Ei 'drop|reject' >/dev/null
+  } 2>&1 | copy_without_weave | grep -Ei 'drop|reject' >/dev/null
+}
+
+# Leaves Weave's own rules out of a listing of iptables or nft. They drop our packets, which are not encrypted, and nobody may open them.
+# Weave also brings a newer iptables, whose ports and marks 1.8.7 does not list.
+copy_without_weave() {
+  local chain='WEAVE(-EXPOSE|-CANARY|-IPSEC-(IN|OUT)(-MARK)?)?'
+  sed -E "/^\tchain $chain \{/,/^\t\}/d; /(^:|^-A | -j |jump )$chain( |$)/d; /127.0.0.1.*(Weave Net control port| 6784 fib )/d
+    /^-A OUTPUT ! -p esp -m policy --dir out --pol none (-m mark --mark 0x20000\S+ )?-j DROP$/d; /!= esp .* & 0x00020000 == .* drop$/d"
 }
 
 # Asking iptables for legacy tables would create them.
@@ -74,6 +82,7 @@ copy_links() {
 
 # Loads rules into the copy: copy_load TEXT COMMAND…
 copy_load() {
+  set -- "$(copy_without_weave <<<"$1")" "${@:2}"
   COPY_RULES+=$1$'\n'
   copy_in "$COPY_HOST" "${@:2}" <<<"$1"
 }
@@ -90,7 +99,7 @@ copy_firewall() {
       copy_load "$(grep -v '^#' <<<"$text")" iptables-nft-restore || return
     else
       # only its owner, such as firewalld, could change the table
-      text=$(nft list table "$family" "$table" | sed -E '/^\tflags .*owner/d') && copy_load "$text" nft --file - || return
+      text=$(nft list table "$family" "$table" 2>/dev/null | sed -E '/^\tflags .*owner/d') && copy_load "$text" nft --file - || return
     fi
   done < <(nft list tables)
   copy_has_legacy || return 0
