@@ -22,6 +22,12 @@ describe("the table of artifacts", () => {
     },
   );
 
+  it("takes any supported version of Mesos from each source, as none is known to have a certain one", () => {
+    const versions = ARTIFACTS.mesos.routes.map((route) => route.kind === "apt" && route.version);
+
+    expect(new Set(versions)).toEqual(new Set(["1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*"]));
+  });
+
   it.each(routes)("gets $name from a source that passes the checks for users' sources", ({ name, route }) => {
     const each =
       route.kind === "apt"

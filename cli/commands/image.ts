@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { loginEnvironment } from "../../client/cluster/aws-cli";
 import { skipSynthOption } from "../command-line/deploy-options";
-import { masterOf } from "../machine-image/packer-template";
+import { findMaster, masterOf } from "../machine-image/packer-template";
 import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
-import { readStack } from "../../client/stacks/stack-files";
+import { readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/print";
 import { providerSettings } from "../../client/terraform/provider-settings";
 import { makeImage } from "../machine-image/make-image";
@@ -38,7 +38,7 @@ interface Options extends SynthOptions {
 
 export const command: Command = new Command("image")
   .description("Make a machine image (AMI) with all programs, from which machines boot in seconds.")
-  .argument("[folder]", "folder of the synthesized stack with the cluster", "cdktf.out/stacks/mesos")
+  .argument("[folder]", "folder of the synthesized stack with the cluster (default: that of this project)")
   .option(
     "--name <name>",
     "name of the image",
@@ -50,12 +50,26 @@ export const command: Command = new Command("image")
   .addHelpText("after", HELP)
   .action(image);
 
-async function image(folder: string, { name, skipSynth, region: given, subnet }: Options): Promise<void> {
-  if (DOCKER_WORDS.includes(folder) && !existsSync(folder))
+/** @throws Error unless one stack of the project in the current folder has masters on AWS, or the one named `mesos` has */
+function clusterFolder(): string {
+  const names = stackNames(".").filter((name) => findMaster(readStack(stackFolder(".", name))));
+  const name = names.length === 1 ? names[0] : names.find((one) => one === "mesos");
+  if (name !== undefined) return stackFolder(".", name);
+  throw new Error(
+    `this folder must have one stack with a MesosCluster, got ${names.join(", ") || "none"}; name the stack's folder`,
+  );
+}
+
+async function image(
+  named: string | undefined,
+  { name, skipSynth, region: given, subnet }: Options,
+): Promise<void> {
+  if (named !== undefined && DOCKER_WORDS.includes(named) && !existsSync(named))
     command.error(
       `error: image builds an AMI for AWS. For the images of your containers, run: npx ${COMMAND} images`,
     );
-  synthesizeFor(folder, { skipSynth });
+  synthesizeFor(named, { skipSynth });
+  const folder = named ?? clusterFolder();
   const stack = readStack(folder);
   const provider = providerSettings(stack, masterOf(stack).address);
   const wanted = given || provider.region || TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION;

@@ -47,7 +47,8 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
     ...baseImage(template, master.ami),
     ...(place.region !== undefined && { region: place.region }),
     ...(place.subnet !== undefined && { subnet_id: place.subnet, associate_public_ip_address: true }),
-    instance_type: "t3.large",
+    // AWS's free plan allows it.
+    instance_type: "t3.small",
     imds_support: "v2.0",
     metadata_options: { http_endpoint: "enabled", http_tokens: "required", http_put_response_hop_limit: 1 },
     ssh_username: sshUser,
@@ -78,18 +79,27 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
   };
 }
 
-/**
- * The first master of a stack.
- *
- * @throws Error if it has none
- */
-export function masterOf(template: Template): { address: string; ami: string; userData: Buffer } {
+interface Master {
+  readonly address: string;
+  readonly ami: string;
+  readonly userData: Buffer;
+}
+
+/** The first master of a stack, which may be an agent too. */
+export function findMaster(template: Template): Master | undefined {
   for (const { address, args } of resourcesOf(template, "aws_instance")) {
     const [text] = /[A-Za-z0-9+/=]{200,}/.exec(String(args.user_data_base64)) ?? [""];
     const settings = userDataFiles(text).find(({ path }) => path === NODE_ENV_PATH);
-    if (settings?.content.includes('NODE_ROLE="master"') === true)
+    if (/^NODE_ROLE="[^"]*\bmaster\b/m.test(settings?.content ?? ""))
       return { address, ami: String(args.ami), userData: Buffer.from(text, "base64") };
   }
+  return undefined;
+}
+
+/** @throws Error if the stack has no master */
+export function masterOf(template: Template): Master {
+  const master = findMaster(template);
+  if (master !== undefined) return master;
   throw new Error(
     "the stack must have a MesosCluster, got no master; name the folder of the stack that has it",
   );

@@ -27,7 +27,7 @@ const ORDINARY = /^(?!t3a\.small)(?:t3a?|[cmr][5-9][ai]?(?:-flex)?)\.(?:small|me
 const WIDESPREAD = /^(?:t3|[cmr]6i)\./;
 
 /** The types for x86-64 from 2 GiB on that AWS's free plan allows: https://github.com/RhinoSecurityLabs/cloudgoat/issues/375 */
-const FREE_PLAN = ["t3.small", "c7i-flex.large", "m7i-flex.large"];
+export const FREE_PLAN = ["t3.small", "c7i-flex.large", "m7i-flex.large"];
 
 /** An instance type with its CPUs and memory. */
 export interface MachineType extends MachineSize {

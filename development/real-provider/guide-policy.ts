@@ -39,8 +39,16 @@ const UNSEEN = [
 /** Only roles of some settings have policies. docs/reference/settings.md names the actions for them. */
 const OF_SETTINGS = /^iam:(?:Delete|Get|Put)RolePolicy$/;
 
-/** Actions that read, and so need no entry of their own. */
-const READS = ["ec2:Describe*", "ec2:Get*"];
+/** Actions that read, and families whose every member is needed. Written out, they would not fit into a user's inline policy. */
+const WILDCARDS = [
+  "ec2:Describe*",
+  "ec2:Get*",
+  "iam:List*",
+  "ec2:AuthorizeSecurityGroup*",
+  "ec2:CreateLaunchTemplate*",
+  "ec2:RevokeSecurityGroup*",
+  "iam:UpdateRole*",
+];
 
 /** The recorded API actions, such as `ec2:CreateVpc`. */
 export function recordedActions(): string[] {
@@ -62,13 +70,15 @@ export function guidePolicy(manual: string): object {
   const commands = [...manual.matchAll(/\baws ec2 ([a-z-]+)/g)].map(
     ([, name = ""]) => `ec2:${pascalCase(name)}`,
   );
-  const actions = [...recorded, ...UNSEEN, ...commands].filter((action) => !OF_SETTINGS.test(action));
+  const actions = [...recorded, ...UNSEEN, ...WILDCARDS, ...commands].filter(
+    (action) => !OF_SETTINGS.test(action),
+  );
   return {
     Version: "2012-10-17",
     Statement: [
       {
         Effect: "Allow",
-        Action: withoutCovered([...READS, ...ofService("ec2", actions)]),
+        Action: withoutCovered(ofService("ec2", actions)),
         Resource: "*",
         Condition: { StringEquals: { "aws:RequestedRegion": "eu-west-1" } },
       },

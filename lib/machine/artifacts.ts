@@ -40,11 +40,7 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
     licence: "Apache-2.0",
     routes: [
       ...aventer(),
-      {
-        kind: "download",
-        url: `${COPY}/rpm.aventer.biz/Ubuntu/noble/pool/main/a/aventer-mesos/aventer-mesos_1.11.0-0.7.1.ubuntu2404_amd64.deb`,
-      },
-      // That file needs libraries that Debian 12 lacks. The package for Ubuntu 22.04 declares the same ones as that for Debian 12:
+      // Debian 12 lacks the libraries of Ubuntu 24.04. The package for Ubuntu 22.04 declares the same ones as that for Debian 12:
       // https://github.com/m3scluster/clusterd/blob/v1.11.0-0.9.0/CMakeLists.txt
       { ...MESOS, url: `${COPY}/rpm.aventer.biz/Ubuntu`, codename: "jammy" },
     ],

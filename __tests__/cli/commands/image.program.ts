@@ -30,6 +30,7 @@ describe("the command image", () => {
 
   function run(env: Record<string, string>, ...args: string[]) {
     const { status, stdout, stderr } = spawnSync(process.execPath, [COMMAND, "image", ...args], {
+      cwd: directory,
       env: { HOME: directory, PATH: `${join(directory, "bin")}:/usr/bin:/bin`, ...env },
       encoding: "utf8",
     });
@@ -50,6 +51,16 @@ describe("the command image", () => {
     expect(JSON.parse(readFileSync(join(directory, "node.pkr.json"), "utf8"))).toMatchObject({
       source: { "amazon-ebs": { node: { ami_name: "mine", region: "eu-west-1" } } },
     });
+  });
+
+  it("finds the stack of a project from new, whose master runs tasks", () => {
+    expect(run({})).toMatchObject({ status: 1, stderr: expect.stringContaining("MesosCluster, got none") });
+    const [stack, folder] = [testStack(), join(directory, "cdktf.out/stacks/my-app")];
+    testCluster(stack, { mastersRunTasks: true, agentCount: 0 });
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, "cdk.tf.json"), JSON.stringify(configurationOf(stack)));
+
+    expect(run({})).toMatchObject({ status: 0, stdout: expect.stringContaining("Made ami-7") });
   });
 
   it("names the command images for a subcommand of docker image", () => {

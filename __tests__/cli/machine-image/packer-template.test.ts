@@ -1,5 +1,6 @@
 import { MachineImage } from "../../../lib/machine/machine-image";
 import { imageParts } from "../../../cli/machine-image/packer-template";
+import { FREE_PLAN } from "../../../cli/new-project/machine-size";
 import { userDataFiles } from "../../../client/stacks/user-data";
 import { testCluster, testStack } from "../../support/stacks";
 import { type Block, configurationOf } from "../../support/template";
@@ -51,6 +52,10 @@ describe("the template for Packer", () => {
       subnet_id: "subnet-1",
       associate_public_ip_address: true,
     });
+  });
+
+  it("starts a type that AWS's free plan allows", () => {
+    expect(FREE_PLAN).toContain(parts().source.instance_type);
   });
 
   it("is refused for a stack without a master", () => {

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { etcFiles } from "../../../simulation/aws/account/machine-root";
 import { namespaceMode } from "../../../simulation/aws/account/namespace";
 import { Machine, sweepMachine } from "../../../simulation/rehearsal/machine";
+import { fromConda } from "../../support/conda";
 import { bootTestMachine, expectEventually, processesWith, temporaryDirectory } from "./support";
 
 test("a machine boots for a user whose PATH leaves out the programs of the system, as on Debian", () => {
@@ -20,6 +21,16 @@ test("a machine boots for a user whose PATH leaves out the programs of the syste
   });
 
   expect({ stdout, stderr }).toEqual({ stdout: "booted\n", stderr: "" });
+});
+
+test("a machine has the host's Node also if that needs libraries beside it, as conda-forge's does", () => {
+  const script =
+    `require(${JSON.stringify(path.join(__dirname, "support.ts"))}).bootTestMachine().then(async ({ machine, powerOff }) => {` +
+    'console.log(JSON.stringify(await machine.run(["node", "--version"]))); await powerOff(); })';
+  const node = fromConda("node-24", "nodejs=24", "node");
+  const { stdout } = spawnSync(node, ["--require", "tsx/cjs", "--eval", script], { encoding: "utf8" });
+
+  expect(JSON.parse(stdout)).toEqual({ code: 0, stdout: expect.stringMatching(/^v24\./), stderr: "" });
 });
 
 describe("Machine", () => {

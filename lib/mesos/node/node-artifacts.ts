@@ -16,7 +16,7 @@ export interface NodeArtifacts {
    * Mesos: master, agent and `mesos-execute`.
    *
    * @default - aventer-mesos 1.11.0-0.7.1, or else 0.8.0 or 0.9.0, from its repositories for Ubuntu and Debian or a copy of them, then
-   * from these over HTTPS without their key, then the copy's packages for Ubuntu 24.04 and 22.04
+   * from these over HTTPS without their key, then the copy's package for Ubuntu 22.04
    * @see https://github.com/m3scluster/clusterd
    */
   readonly mesos?: ArtifactSource[];

@@ -15,9 +15,13 @@ export enum PortProtocol {
  * Every agent with a router accepts it, and passes new connections to the healthy replicas in turn, or to all if the checks of all fail.
  * While none runs, clients get no answer. Without `keepClientAddress`, the task sees the agent's address. Other tasks use its `hostName` instead.
  *
- * A TCP connection lasts as long as its replica and that agent. It may be idle for 5 days, or for 6000 seconds behind a
- * `NetworkLoadBalancer` (350 if UDP has the same port). A UDP client keeps its replica while that serves and packets come at least every
- * 30 seconds.
+ * A TCP connection lasts as long as its replica and that agent. On AWS, it may be idle for only 350 seconds if the agent's type has
+ * Nitro v6, as M8a has, or if a `NetworkLoadBalancer` has UDP on the same port. Otherwise the limit is 6000 seconds behind that balancer,
+ * and 5 days without it. Keep-alive packets count as traffic.
+ *
+ * A UDP client keeps its replica while that serves and packets come at least every 30 seconds.
+ *
+ * @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ConnectionTrackingConfiguration.html
  */
 export interface PublishedPort {
   /**
