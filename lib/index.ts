@@ -50,6 +50,7 @@ export { MesosHost } from "./mesos/ssh/mesos-host";
 export { SshAccess } from "./mesos/ssh/ssh-access";
 export { StoredSecretOptions } from "./mesos/workloads/task-properties/stored-secret";
 export { FolderImageOptions, TaskImage } from "./mesos/workloads/images/task-image";
+export { BuildSecret } from "./mesos/workloads/images/build-secret";
 export { ImageStore } from "./mesos/workloads/images/image-store";
 export { TaskLink, TaskLinkOptions } from "./mesos/workloads/task-properties/task-link";
 export { RouteCertificate } from "./mesos/workloads/task-properties/route-certificate";

@@ -21,6 +21,13 @@ export const READINGS: Readonly<Record<string, Case>> = {
   { A: yes, B: true, C: 010, D: 0x1F, E: 1.10, F: 1_000, G: 22:22, H: "", I: ~, J: 1e3, K: -5, L: 089, M: .5, N: 1.2.3, O: False, P: 0o17,
     Q: !!str 1.0, R: 123456789012345678, S: +1, T: 3. }`),
   },
+  "secrets of a build, in two files": {
+    isFolder: true,
+    files: one("build: { context: ., secrets: [a, { source: a, target: c, uid: '5' }] }", {
+      "compose.override.yaml":
+        "services: { web: { build: { secrets: [b] } } }\nsecrets: { a: { file: ./a }, b: { environment: B } }",
+    }),
+  },
   "long numbers": {
     files: one(`environment:
   { A: 0x${"1".repeat(40)}, B: 0x1111111111111111, C: 0xFFFFFFFFFFFFFFFF, D: -0xFFFFFFFFFFFFFFFF, E: 0123456701234567012345,

@@ -9,6 +9,21 @@ export interface ImageBuild {
   readonly files: string;
 }
 
+/** A secret of a build. */
+export interface ListedSecret {
+  readonly id: string;
+  /** How to provide it, if the synth has not found it. */
+  readonly fix?: string;
+}
+
+/** The folder with the secrets, and the file with each `ListedSecret` in JSON, within a build's `files`. */
+export const [BUILD_SECRETS, SECRETS_LIST] = ["secrets", "secrets/list.json"];
+
+/** The file with the value of the secret at an index of that list, likewise. */
+export function secretFile(index: number): string {
+  return `${BUILD_SECRETS}/${index}`;
+}
+
 /** The variable in which `deploy --from` passes `PromotedImages` to the steps, as JSON. */
 export const PROMOTED_VARIABLE = "CDKTF_MESOS_PROMOTED_IMAGES";
 

@@ -8,6 +8,7 @@ import type { Readable } from "node:stream";
 import { FOLDER_REGISTRY, type ImageBuild } from "../../../lib/contracts/image-build";
 import { textOf } from "../../ssh-keys/read-key";
 import { findProgram } from "../../terminal/find-program";
+import { BuildSecrets } from "./build-secrets";
 import { routine } from "./report";
 
 /** Variables that would steer the builder itself. */
@@ -53,7 +54,7 @@ export class Builder {
    * Builds an image for the agents, also on a computer with another processor, and does some work with it. Then it removes the tag, so that
    * versions do not pile up. The tag `built` keeps the layers for the next build.
    *
-   * @param files folder with the context, the Dockerfile and more arguments
+   * @param files folder with the context, the Dockerfile, more arguments and the secrets
    */
   public async build(
     image: string,
@@ -62,12 +63,20 @@ export class Builder {
     variables: NodeJS.ProcessEnv = {},
   ): Promise<void> {
     const { args, env } = this.argumentsIn(files);
+    const secrets = new BuildSecrets(files);
     const tags = ["--tag", image, "--tag", image.replace(/[^:]*$/, "built")];
     const options = ["--platform", "linux/amd64", ...tags, "--file", `${files}/Dockerfile`, ...args];
-    options.push(...(BUILD_OPTIONS[this.kind] ?? []));
+    options.push(...secrets.args, ...(BUILD_OPTIONS[this.kind] ?? []));
     routine(`${path.basename(image)}: building with ${this.kind}`, `building with ${this.kind}`);
-    if (!(await this.run(["build", ...options, `${files}/context`], { ...variables, ...env })))
-      throw new Error(`${path.basename(image)}: the build has failed, see above`);
+    secrets.removeCopies();
+    const isBuilt = await this.run(
+      ["build", ...options, `${files}/context`],
+      { ...variables, ...env, ...secrets.env },
+      secrets,
+    );
+    secrets.removeCopies();
+    if (!isBuilt)
+      throw new Error(`${path.basename(image)}: ${secrets.problem ?? "the build has failed, see above"}`);
     try {
       await work?.();
     } finally {
@@ -93,13 +102,15 @@ export class Builder {
   }
 
   /** Runs it with its output as progress, and returns whether it has succeeded. */
-  public run(args: readonly string[], env: NodeJS.ProcessEnv): Promise<boolean> {
+  public run(args: readonly string[], env: NodeJS.ProcessEnv, secrets?: BuildSecrets): Promise<boolean> {
     // Node's own pipes are sockets, which /dev/stdout cannot open.
     const child = spawn("bash", ["-c", 'set -o pipefail; "$0" "$@" 2>&1 | cat', this.program, ...args], {
       env: { ...process.env, ...env },
       stdio: ["ignore", "pipe", 2],
     });
-    createInterface({ input: child.stdout as Readable }).on("line", (line) => routine(line));
+    createInterface({ input: child.stdout as Readable }).on("line", (line) =>
+      routine(secrets?.hide(line) ?? line),
+    );
     return succeeds(child);
   }
 

@@ -2,10 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { attempt } from "../../contracts/attempt";
 import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
-import { TaskImage } from "../../mesos/workloads/images/task-image";
+import { ImageFolder } from "../../mesos/workloads/images/task-image";
+import type { BuildSecret } from "../../mesos/workloads/images/build-secret";
 import { decodeText } from "../../contracts/text-file";
 import { find, membersOf, type Tree } from "../reading/tree";
 import { hasPassword, isSecretName } from "../../private/passwords";
+import { buildSecretsOf } from "./build-secrets";
 import type { ComposeService } from "./service";
 import type { Build } from "../reading/model";
 import type { ReadProject } from "../reading/project";
@@ -14,18 +16,23 @@ import { statsOf } from "../../private/file-kind";
 /** The images of an application's services. Those with the same `build` share one. */
 export class ServiceImages {
   private readonly built = new Map<string, string>();
+  private readonly secrets: ReadonlyMap<ComposeService, Record<string, BuildSecret>>;
 
   /**
+   * @param tree the whole Compose project
    * @param project folder of the cdktf project
    * @param composeFiles paths that a build gets only if its Dockerfile names them
    * @param composeName the name of the Compose project, after which Compose names an image that has no name of its own
    */
   constructor(
     private readonly services: readonly ComposeService[],
+    tree: Tree,
     private readonly project: string,
     private readonly composeFiles: readonly string[],
     private readonly composeName?: string,
-  ) {}
+  ) {
+    this.secrets = new Map(services.map((one) => [one, buildSecretsOf(one, tree)]));
+  }
 
   /** The service that builds the image of this one: itself, or one that gives its result this name. */
   public builderOf(service: ComposeService): ComposeService | undefined {
@@ -66,11 +73,13 @@ export class ServiceImages {
       dockerfileText: dockerfile_inline,
       target: target || undefined,
       buildArgs: buildOptions(service.keys.build).buildArgs,
+      buildSecrets: this.secrets.get(service),
       exclude,
     };
     const key = JSON.stringify([context, options]);
+    const all = [...this.secrets.values()].flatMap((one) => Object.values(one));
     if (!this.built.has(key))
-      this.built.set(key, TaskImage.fromFolder(context, { ...options, name: service.taskName }));
+      this.built.set(key, new ImageFolder(context, { ...options, name: service.taskName }, all).asToken());
     return this.built.get(key);
   }
 }
@@ -113,7 +122,7 @@ function reportSecretArguments(service: ComposeService): void {
     if (value && ([name, ...variables].some(isSecretName) || hasPassword(String(value))))
       service.warn(
         ["build", "args", name],
-        "looks like a password, and the image keeps it; give it to the task in environment",
+        "looks like a password, and the image keeps it; give it to the build in build.secrets, or to the task in environment",
       );
   }
 }

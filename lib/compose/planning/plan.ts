@@ -79,7 +79,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
   const composeName = read.lookup(NAME_VARIABLE);
-  const images = new ServiceImages(services, options.project, composeFilesOf(read), composeName);
+  const images = new ServiceImages(services, tree, options.project, composeFilesOf(read), composeName);
   const uses = imageUses(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, {
     ...options,

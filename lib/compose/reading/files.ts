@@ -124,7 +124,12 @@ function withPassedValues(document: Tree, written: Tree, reading: FileReading): 
   const withValue = (content: Tree): Tree => {
     const { value: name, variables } = find(content, "environment") ?? {};
     if (typeof name !== "string") return content;
-    return withMember(content, "value", completed({ at: content.at, value: null, variables }, name, reading));
+    // No later plan need miss it: a service is refused without it, and a build may not run.
+    return withMember(
+      content,
+      "value",
+      completed({ at: content.at, value: null, variables }, name, reading, false),
+    );
   };
   const whole = mapMembers(mapMembers(document, "secrets", withValue), "configs", withValue);
   return mapServices(whole, (service, name) =>
@@ -135,12 +140,12 @@ function withPassedValues(document: Tree, written: Tree, reading: FileReading): 
 }
 
 /** Gives a variable without a value that of `.env` or the shell. */
-export function completed(tree: Tree, name: string, { lookup, findings }: Reading): Tree {
+export function completed(tree: Tree, name: string, { lookup, findings }: Reading, isRecorded = true): Tree {
   if (tree.value !== null) return tree;
   const value = lookup(name);
   // Otherwise the name is itself the value of a variable.
   const isWritten = !tree.variables?.length;
-  if (isWritten) findings.variables.add(name, value, true);
+  if (isWritten && isRecorded) findings.variables.add(name, value, true);
   if (value === undefined) return isWritten ? { ...tree, unset: [name] } : tree;
   return { at: tree.at, tag: tree.tag, value, variables: [name] };
 }

@@ -93,6 +93,7 @@ export interface Build {
   readonly target?: string;
   readonly network?: unknown;
   readonly args?: Readonly<Record<string, string | null>>;
+  readonly secrets?: readonly Grant[];
 }
 
 /** A secret or config of a service. */

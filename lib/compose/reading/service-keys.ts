@@ -74,6 +74,19 @@ function withDefaults(shape: Shape, defaults: object): Shape {
   };
 }
 
+const buildSecret = orText(
+  needing(
+    "source",
+    object({
+      source: carried(text),
+      target: carried(text),
+      ...idle("uid gid", "Compose ignores it too; set it in RUN --mount", text),
+      ...idle("mode", "Compose ignores it too; set it in RUN --mount", mode),
+    }),
+  ),
+  (source) => ({ source }),
+);
+
 const build = orText(
   object({
     context: carried(
@@ -85,6 +98,9 @@ const build = orText(
     dockerfile_inline: carried(text),
     target: carried(text),
     args: carried(variables),
+    secrets: carried(
+      listOf(buildSecret, (entry) => memberText(entry, "target") || memberText(entry, "source")),
+    ),
     ...idle("cache_from cache_to no_cache no_cache_filter pull", "a deploy builds when a file has changed"),
     ...idle(
       "labels tags platforms provenance sbom",
@@ -92,7 +108,7 @@ const build = orText(
     ),
     ...missed("network extra_hosts isolation shm_size ulimits", "the builder runs with its own defaults"),
     ...refused(
-      "additional_contexts secrets ssh privileged entitlements",
+      "additional_contexts ssh privileged entitlements",
       "a deploy cannot pass it to the builder; build and push the image yourself, and name it in image",
     ),
   }),
@@ -270,7 +286,7 @@ export const SERVICE: Shape = object({
   image: carried(text, "`image`"),
   build: carried(
     build,
-    "an [image from a folder](../images.md), with `context`, `dockerfile`, `dockerfile_inline`, `target` and `args`",
+    "an [image from a folder](../images.md), with `context`, `dockerfile`, `dockerfile_inline`, `target`, `args` and [`secrets`](../images.md#secrets-for-a-build)",
   ),
   pull_policy: carried(anything, "[the choice between `image` and `build`](compose.md#images)"),
   command: carried(command, "`args`"),

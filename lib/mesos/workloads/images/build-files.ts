@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { BUILD_SECRETS, type ListedSecret, SECRETS_LIST, secretFile } from "../../../contracts/image-build";
 import { writeAtSynth } from "../../../private/synth-output";
 import { copyContext } from "./build-context";
 import type { ImagePlan } from "./image-plan";
@@ -10,8 +11,8 @@ import type { ImagePlan } from "./image-plan";
  * A copy of all that a build needs, in the synthesized stack. So the image has the files of its tag, also if somebody edits the folder
  * during a deploy. A `TerraformAsset` could leave nothing out.
  *
- * It has the folder `context`, the `Dockerfile`, and the `arguments` for the builder, each followed by a NUL. All may hold secrets, so
- * only the owner can enter the folder around them. The files in `context` have the permissions that they get in the image.
+ * It has the folder `context`, the `Dockerfile`, the `arguments` for the builder, each followed by a NUL, and the secrets. All may hold
+ * secrets, so only the owner can enter the folder around them. The files in `context` have the permissions that they get in the image.
  */
 export class BuildFiles extends Construct {
   /** Relative to the stack's folder. */
@@ -22,7 +23,10 @@ export class BuildFiles extends Construct {
     const stack = TerraformStack.of(this);
     const versions = `assets/${stack.getLogicalId(this.node)}`;
     this.path = `${versions}/${plan.tag}`;
-    writeAtSynth(this, (folder) => write(join(folder, versions), plan));
+    writeAtSynth(this, (folder) => {
+      write(join(folder, versions), plan);
+      writeSecrets(join(folder, this.path), plan);
+    });
   }
 }
 
@@ -37,4 +41,15 @@ function write(versions: string, { tag, folder, entries, dockerfile, args }: Ima
   fs.writeFileSync(join(unfinished, "Dockerfile"), dockerfile, { mode: 0o600 });
   fs.writeFileSync(join(unfinished, "arguments"), args.map((arg) => `${arg}\0`).join(""), { mode: 0o600 });
   fs.renameSync(unfinished, join(versions, tag));
+}
+
+/** Their values change without the tag, so each synth writes them. */
+function writeSecrets(files: string, { secrets }: ImagePlan): void {
+  if (secrets.length === 0) return;
+  fs.rmSync(join(files, BUILD_SECRETS), { recursive: true, force: true });
+  fs.mkdirSync(join(files, BUILD_SECRETS), { mode: 0o700 });
+  for (const [index, { value }] of secrets.entries())
+    if (value !== undefined) fs.writeFileSync(join(files, secretFile(index)), value, { mode: 0o600 });
+  const listed = secrets.map(({ id, fix }): ListedSecret => ({ id, fix }));
+  fs.writeFileSync(join(files, SECRETS_LIST), JSON.stringify(listed), { mode: 0o600 });
 }

@@ -10,6 +10,7 @@ import { hasPassword, isPassword } from "../../../private/passwords";
 import { decodeText } from "../../../contracts/text-file";
 import type { ContextEntry } from "./build-context";
 import type { DockerfileImage } from "./dockerfile";
+import type { SecretValue } from "./secret-values";
 
 /** The folders that the official images of nginx, httpd, Caddy and PHP serve, with their hidden files. */
 const WEB_ROOT = /^\/(?:usr\/share\/(?:nginx\/html|caddy)|usr\/local\/apache2\/htdocs|var\/www\/html)\/?$/;
@@ -55,6 +56,30 @@ export function refuseProductionFiles(
     "image",
     `must not have production's ${file} in the environment ${environment}; ${fixFor(path)}`,
   );
+}
+
+/** @throws ValidationError if a file like `.env` would bring a secret of the build into the image */
+export function refuseCopiedSecrets(
+  scope: Construct,
+  folder: string,
+  entries: readonly ContextEntry[],
+  secrets: readonly SecretValue[],
+): void {
+  if (secrets.length === 0) return;
+  for (const { path } of entries.filter((one) => isFile(one) && /\.env(?:\.[^/]*)?$/.test(one.path))) {
+    const variables = [...decodeText(fs.readFileSync(join(folder, path))).matchAll(ASSIGNMENT)];
+    const values = variables.map(([, , value = ""]) => value.replace(/\s+(?:#.*)?$/, ""));
+    const found = secrets.find(
+      ({ value }) => value !== undefined && values.includes(value.toString().trim()),
+    );
+    if (found !== undefined)
+      throw new PropertyError(
+        scope,
+        "image",
+        `must not have the build secret ${found.id}, got it in ${JSON.stringify(join(folder, path))}; ` +
+          `add the line ${JSON.stringify(path)} to .dockerignore there`,
+      );
+  }
 }
 
 /**

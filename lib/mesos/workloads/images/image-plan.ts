@@ -22,9 +22,10 @@ import {
 } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
 import { readDockerfile } from "./dockerfile";
-import { checkEnvFile, otherEnvFiles, refuseProductionFiles } from "./env-file";
+import { checkEnvFile, otherEnvFiles, refuseCopiedSecrets, refuseProductionFiles } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
+import { readSecrets, secretPatterns, type SecretValue, validateBuildSecrets } from "./secret-values";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
 import { hasPlaceholder } from "../../../private/placeholders";
 import { invalid } from "../../../private/value-checks";
@@ -35,7 +36,7 @@ import { sha256 } from "../../../contracts/hash";
 export interface ImagePlan {
   readonly name: string;
   readonly store: ImageStore;
-  /** Hash of everything below but the place of the folder. */
+  /** Hash of everything below but the place of the folder and the values of the secrets. */
   readonly tag: string;
   readonly folder: string;
   readonly entries: readonly ContextEntry[];
@@ -43,6 +44,7 @@ export interface ImagePlan {
   readonly dockerfile: string;
   /** For the `build` of Docker, podman and buildah. */
   readonly args: readonly string[];
+  readonly secrets: readonly SecretValue[];
 }
 
 const OPTIONS: PropertyKinds<FolderImageOptions> = {
@@ -52,6 +54,7 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
   exclude: "texts",
   target: "text",
   buildArgs: "object",
+  buildSecrets: "object",
   version: "text",
   store: "text",
 };
@@ -72,16 +75,33 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const file =
     options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
   const args = buildArguments(options);
+  const { buildSecrets = {}, exclude = [] } = options;
+  const folders = { project: source.project, original: originalProject(scope) };
+  const secrets = readSecrets(scope, buildSecrets, folders);
+  const ofSecrets = secretPatterns(
+    scope,
+    [...Object.values(buildSecrets), ...source.otherSecrets],
+    folder,
+    folders,
+  );
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...otherEnvFiles(scope), ...projectRules(scope, source, folder)];
-    const { entries, lines } = listFiles(scope, folder, file, ignored, options.exclude ?? []);
+    const { entries, lines } = listFiles(scope, folder, file, ignored, [...exclude, ...ofSecrets]);
+    refuseCopiedSecrets(scope, folder, entries, secrets);
     refuseProductionFiles(scope, folder, entries, exceptionsIn(lines));
     if (!exceptionsIn(lines).includes(".env"))
       checkEnvFile(scope, folder, entries, readDockerfile(dockerfile, options));
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
-    const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
-    return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
+    const input = [
+      dockerfile,
+      args,
+      options.version,
+      contextHash(folder, entries),
+      ...secrets.map(({ id }) => id),
+    ];
+    const tag = sha256(JSON.stringify(input)).slice(0, 16);
+    return { name, store, tag, folder, entries, dockerfile, args, secrets };
   } catch (error) {
     if (error instanceof ValidationError) throw error;
     throw new PropertyError(
@@ -98,7 +118,8 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
   validateKind(scope, "image.options", options, { kind: "object" });
   refuseUnknown(scope, "image.options", options, Object.keys(OPTIONS));
   validateKinds(scope, options, { required: {}, optional: OPTIONS });
-  const { buildArgs = {}, exclude = [], ...texts } = options;
+  const { buildArgs = {}, buildSecrets = {}, exclude = [], ...texts } = options;
+  validateBuildSecrets(scope, buildSecrets);
   const named = Object.entries(buildArgs).map(([key, value]) => [`buildArgs.${key}`, value] as const);
   for (const [property, text] of [
     ...Object.entries({ folder, ...texts }),

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { type IResolvable, type IResolveContext, Token, Tokenization } from "cdktf";
 import { ValidationError } from "../../../errors";
+import type { BuildSecret } from "./build-secret";
 import type { ImageStore } from "./image-store";
 
 /** Options for `TaskImage.fromFolder`. */
@@ -38,11 +39,19 @@ export interface FolderImageOptions {
    */
   readonly target?: string;
   /**
-   * Values for the `ARG` lines of the Dockerfile. They must be known at synth. The image keeps them, so they are no place for secrets.
+   * Values for the `ARG` lines of the Dockerfile. They must be known at synth. The image keeps them, so put secrets into `buildSecrets`.
    *
    * @default - none
    */
   readonly buildArgs?: Record<string, string>;
+  /**
+   * Secrets for `RUN --mount=type=secret,id=ID` in the Dockerfile, by their ids. They enter neither the image nor the state.
+   *
+   * The image's tag depends on their ids, but not on their values. So as in Docker, a new value builds nothing.
+   *
+   * @default - none
+   */
+  readonly buildSecrets?: Record<string, BuildSecret>;
   /**
    * Version of the base images, any text. Change it to build again although no file has changed. If it is set, each build pulls the
    * newest base images.
@@ -82,7 +91,7 @@ export class TaskImage {
    * @returns a token, which only `image` can take
    */
   public static fromFolder(folder: string, options: FolderImageOptions = {}): string {
-    return Token.asString(new ImageFolder(folder, options), { displayHint: "image" });
+    return new ImageFolder(folder, options).asToken();
   }
 
   private constructor() {}
@@ -101,10 +110,17 @@ export class ImageFolder implements IResolvable {
   /** The project's folder, in which cdktf runs the program. */
   public readonly project = resolve();
 
+  /** @param otherSecrets those of related builds, whose files this one leaves out too */
   constructor(
     public readonly folder: string,
     public readonly options: FolderImageOptions,
+    public readonly otherSecrets: readonly BuildSecret[] = [],
   ) {}
+
+  /** The value for `image`. */
+  public asToken(): string {
+    return Token.asString(this, { displayHint: "image" });
+  }
 
   public resolve({ scope }: IResolveContext): never {
     throw new ValidationError(
