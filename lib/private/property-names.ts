@@ -18,7 +18,7 @@ export const PROPERTY_NAMES = {
   CostReportProps: "region monthlyBudget:number failSynth:boolean",
   DownloadOptions: "sha256 allowUnverified:boolean",
   EnvironmentProps: "names:[]",
-  FolderImageOptions: "name dockerfile dockerfileText exclude:[] target buildArgs:{} version store:ImageStore",
+  FolderImageOptions: "name dockerfile dockerfileText exclude:[] target buildArgs:{} buildSecrets:BuildSecret{} version store:ImageStore",
   GrantOptions: "keyArn",
   HealthCheckOptions: "intervalSec:number timeoutSec:number graceSec:number consecutiveFailures:number restartWhenUnhealthy:boolean",
   HostClusterProps: "clusterName masters:ClusterHost[] agents:ClusterHost[] ssh:SshAccess agentResources:MachineSize gone:[] weave:WeaveNetwork firewall:boolean directory repair defaultsVersion:DefaultsVersion protection:Protection fixedAddresses:boolean forget:boolean dependsOn:ITerraformDependable[] artifacts:NodeArtifacts artifactMirror artifactFolder registryAuth registryAuthVersion clusterSecret tls:boolean router:RouterOptions rebootHours startTimeoutSec:number",
