@@ -22,6 +22,7 @@ function main(): void {
       "--eval",
       `http.createServer((_, answer) => answer.end()).listen(${TASK.port})`,
     ],
+    ports: [TASK.port],
     replicas: hosts.agents.length,
     spread: true,
     // The drills connect from each replica to the address of every other one, and to the master's SSH port.
