@@ -75,19 +75,11 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const file =
     options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
   const args = buildArguments(options);
-  const { buildSecrets = {}, exclude = [] } = options;
-  const folders = { project: source.project, original: originalProject(scope) };
-  const secrets = readSecrets(scope, buildSecrets, folders);
-  const ofSecrets = secretPatterns(
-    scope,
-    [...Object.values(buildSecrets), ...source.otherSecrets],
-    folder,
-    folders,
-  );
+  const { secrets, exclude } = secretsOf(scope, source, folder);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...otherEnvFiles(scope), ...projectRules(scope, source, folder)];
-    const { entries, lines } = listFiles(scope, folder, file, ignored, [...exclude, ...ofSecrets]);
+    const { entries, lines } = listFiles(scope, folder, file, ignored, exclude);
     refuseCopiedSecrets(scope, folder, entries, secrets);
     refuseProductionFiles(scope, folder, entries, exceptionsIn(lines));
     if (!exceptionsIn(lines).includes(".env"))
@@ -111,6 +103,14 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
         (error as Error).message,
     );
   }
+}
+
+/** The secrets of a build, and `exclude` with their files. */
+function secretsOf(scope: Construct, { project, options, otherSecrets }: ImageFolder, folder: string) {
+  const { buildSecrets = {}, exclude = [] } = options;
+  const folders = { project, original: originalProject(scope) };
+  const patterns = secretPatterns(scope, [...Object.values(buildSecrets), ...otherSecrets], folder, folders);
+  return { secrets: readSecrets(scope, buildSecrets, folders), exclude: [...exclude, ...patterns] };
 }
 
 function validateOptions(scope: Construct, { folder, options }: ImageFolder): void {
