@@ -151,6 +151,7 @@ describe("the public API", () => {
       "StoredSecretOptions",
       "FolderImageOptions",
       "TaskImage",
+      "BuildSecret",
       "ImageStore",
       "TaskLink",
       "TaskLinkOptions",
@@ -205,6 +206,7 @@ describe("the public API", () => {
 
     expect(values.map(([name]) => name).sort()).toEqual([
       "ArtifactSource",
+      "BuildSecret",
       "ClusterAccess",
       "ComposeApplication",
       "ComposeMount",

@@ -6,6 +6,7 @@ import {
   type ScalingGroupProps,
   type AptPackage,
   ArtifactSource,
+  BuildSecret,
   ConstructPaths,
   CostReport,
   FlowLogs,
@@ -749,6 +750,23 @@ export const TEXTS: Places<string> = {
     like: ["value7"],
     named: "image",
     put: (stack, A) => built(stack, { buildArgs: { A } }),
+  },
+  "FolderImageOptions.buildSecrets": {
+    like: ["id7"],
+    named: "image",
+    put: (stack, id) => built(stack, { buildSecrets: { [id]: BuildSecret.fromEnvironmentVariable("PATH") } }),
+  },
+  "BuildSecret.fromFile.path": {
+    like: ["token7"],
+    named: "image",
+    secret: true,
+    put: (stack, path) => built(stack, { buildSecrets: { a: BuildSecret.fromFile(path) } }),
+  },
+  "BuildSecret.fromEnvironmentVariable.name": {
+    like: ["TOKEN7"],
+    named: "image",
+    secret: true,
+    put: (stack, name) => built(stack, { buildSecrets: { a: BuildSecret.fromEnvironmentVariable(name) } }),
   },
   "MesosJobProps.jobName": { like: ["job7"], put: (stack, jobName) => job(stack, { jobName }) },
   "MesosJobProps.schedule": {
