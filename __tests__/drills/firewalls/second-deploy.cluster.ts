@@ -67,7 +67,9 @@ async function secondDeploy(place: LabPlace, { print, virtual }: RunOptions): Pr
 /** Puts it in front of the machine's own. A newer one has written Weave's rules, as that of its image does. */
 async function installOldIptables(machine: LabMachine): Promise<void> {
   const [folder, place] = [iptablesFolder("1.8.7"), "/opt/old-iptables"];
-  fs.cpSync(folder, machine.file(place) as string, { recursive: true, verbatimSymlinks: true });
+  const options = { recursive: true, verbatimSymlinks: true };
+  for (const part of ["/lib", "/usr/lib", "/usr/sbin"])
+    fs.cpSync(folder + part, machine.file(place + part) as string, options);
   for (const [name, line] of Object.entries(iptablesScripts("1.8.7"))) {
     const script = `#!/bin/sh\n${line.replaceAll(folder, place)}\n`;
     await mustSucceed(
