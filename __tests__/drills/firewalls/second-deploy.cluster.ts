@@ -71,6 +71,8 @@ async function installOldIptables(machine: LabMachine): Promise<void> {
   for (const part of ["/lib", "/usr/lib", "/usr/sbin"])
     fs.cpSync(folder + part, machine.file(place + part) as string, options);
   for (const [name, line] of Object.entries(iptablesScripts("1.8.7"))) {
+    // Debian 11's is older than that of any system that we support.
+    if (name === "nft") continue;
     const script = `#!/bin/sh\n${line.replaceAll(folder, place)}\n`;
     await mustSucceed(
       machine,
