@@ -751,23 +751,6 @@ export const TEXTS: Places<string> = {
     named: "image",
     put: (stack, A) => built(stack, { buildArgs: { A } }),
   },
-  "FolderImageOptions.buildSecrets": {
-    like: ["id7"],
-    named: "image",
-    put: (stack, id) => built(stack, { buildSecrets: { [id]: BuildSecret.fromEnvironmentVariable("PATH") } }),
-  },
-  "BuildSecret.fromFile.path": {
-    like: ["token7"],
-    named: "image",
-    secret: true,
-    put: (stack, path) => built(stack, { buildSecrets: { a: BuildSecret.fromFile(path) } }),
-  },
-  "BuildSecret.fromEnvironmentVariable.name": {
-    like: ["TOKEN7"],
-    named: "image",
-    secret: true,
-    put: (stack, name) => built(stack, { buildSecrets: { a: BuildSecret.fromEnvironmentVariable(name) } }),
-  },
   "MesosJobProps.jobName": { like: ["job7"], put: (stack, jobName) => job(stack, { jobName }) },
   "MesosJobProps.schedule": {
     like: ["Mon..Fri 07:17"],
@@ -1227,6 +1210,23 @@ export const TEXTS: Places<string> = {
   "WeaveNetworkProps.ipRange": {
     like: ["10.64.0.0/10"],
     put: (stack, ipRange) => cluster(stack, { weave: new WeaveNetwork(stack, "Weave", { ipRange }) }),
+  },
+  "FolderImageOptions.buildSecrets": {
+    like: ["id7"],
+    named: "image",
+    put: (stack, id) => built(stack, { buildSecrets: { [id]: BuildSecret.fromEnvironmentVariable("PATH") } }),
+  },
+  "BuildSecret.fromFile.path": {
+    like: ["token7"],
+    named: "image",
+    secret: true,
+    put: (stack, path) => built(stack, { buildSecrets: { a: BuildSecret.fromFile(path) } }),
+  },
+  "BuildSecret.fromEnvironmentVariable.name": {
+    like: ["TOKEN7"],
+    named: "image",
+    secret: true,
+    put: (stack, name) => built(stack, { buildSecrets: { a: BuildSecret.fromEnvironmentVariable(name) } }),
   },
 };
 

@@ -32,7 +32,13 @@ const MOST_KIB = 500;
 export function validateBuildSecrets(scope: Construct, secrets: Readonly<Record<string, unknown>>): void {
   for (const [id, secret] of Object.entries(secrets)) {
     if (!/^[\w./-]+$/.test(id))
-      throw invalid(scope, "image.buildSecrets", "have ids of letters, digits and _./-", id);
+      throw invalid(
+        scope,
+        "image.buildSecrets",
+        "have ids of letters, digits and _./-",
+        id,
+        "use the id in the Dockerfile",
+      );
     const refuse = (rule: string) =>
       new ValidationError(scope, `'image.buildSecrets.${id}' must ${rule}`, "image");
     if (!(secret instanceof BuildSecret))
@@ -43,7 +49,7 @@ export function validateBuildSecrets(scope: Construct, secrets: Readonly<Record<
     if ("variable" in source && !isText(source.variable, /^[A-Za-z_]\w*$/))
       throw refuse('name a variable like "NPM_TOKEN", got another value; give its name, not its content');
     if ("file" in source && !isText(source.file, /^[^\0\n]+$/))
-      throw refuse("have a path that is known at synth, got another value");
+      throw refuse("have a path that is known at synth, got another value; write it in the program");
   }
 }
 
