@@ -8,7 +8,8 @@ import { PUBLISHED_PORT, TASK } from "./declared";
 function main(): void {
   const app = new App();
   const hosts = app.node.getContext("labFirewalls") as HostAddresses;
-  const cluster = addHostCluster(app, hosts, { clusterName: "walls" });
+  const cidrs = app.node.tryGetContext("labRouterCidrs") as string[] | undefined;
+  const cluster = addHostCluster(app, hosts, { clusterName: "walls", router: cidrs && { cidrs } });
   cluster.allowToAgents("Web", PUBLISHED_PORT, ["192.168.0.0/16"], "the web site");
   new MesosTask(cluster, "Web", {
     cluster,
@@ -21,6 +22,7 @@ function main(): void {
       "--eval",
       `http.createServer((_, answer) => answer.end()).listen(${TASK.port})`,
     ],
+    ports: [TASK.port],
     replicas: hosts.agents.length,
     spread: true,
     // The drills connect from each replica to the address of every other one, and to the master's SSH port.
