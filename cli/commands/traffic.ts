@@ -53,7 +53,7 @@ Setting a block or maintenance again replaces its time and its --allow list.
   environment      present if a block is only for that environment
   allowed          the addresses and networks that may pass
   time, until      in seconds since 1970; until is absent if it has no end
-  person           who has set it
+  person           who set it
 
 Examples:
   $ npx ${COMMAND} traffic block 203.0.113.7 --for 2h

@@ -15,7 +15,10 @@ export const MAINTENANCE_RETRY_SEC = 60;
 /** The most rules that hold at once, and the most networks that may pass one maintenance. */
 export const [MOST_RULES, MOST_ALLOWED] = [1000, 100];
 
-/** A rule stays on record for this long after its time, so that a master that was off cannot bring an earlier one back. */
+/**
+ * A block stays on record for this long after its time, so that a master that was off cannot bring an earlier one back. A maintenance then
+ * stays as an ended one, because the earlier one may have had no end.
+ */
 const KEPT_SEC = 86_400;
 
 /** Times are in seconds since 1970. */
@@ -49,9 +52,10 @@ export function mergedRules(all: readonly TrafficRule[], now: number): TrafficRu
   const sorted = [...all].sort(
     (one, other) => one.time - other.time || (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1),
   );
-  return [...new Map(sorted.map((rule) => [keyOf(rule), rule])).values()].filter(
-    ({ until = Infinity }) => now < until + KEPT_SEC,
-  );
+  return [...new Map(sorted.map((rule) => [keyOf(rule), rule])).values()].flatMap((rule) => {
+    if (now < (rule.until ?? Infinity) + KEPT_SEC) return rule;
+    return rule.kind === "maintenance" ? { ...rule, isEnded: true as const } : [];
+  });
 }
 
 /** The parts of a router's verdict on a client that concern a service. The name of its environment is its first word, or its first two. */

@@ -57,6 +57,14 @@ describe("the files of the log", () => {
     expect(Number.isFinite(roomIn(folder))).toBe(true);
   });
 
+  it("do not grow there by small files either, and keep the latest", () => {
+    room = 0;
+    for (let file = 0; file < 7; file++, now += 6.1 * 3_600_000) add({}, 400);
+
+    expect(used()).toBeLessThanOrEqual(MIB / 4);
+    expect(listFiles(folder).length).toBeGreaterThan(1);
+  });
+
   it("have no line that is older than their days, even if no request comes", () => {
     for (let hour = 0; hour < 72; hour++, now += 3_599_000) add({ id: `${hour}` });
     files.tidy();

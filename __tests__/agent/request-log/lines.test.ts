@@ -88,6 +88,12 @@ describe("a line of the log", () => {
     expect(lineOf(sent("/", "a", "status=-1 bytes=0 ms=-1"))).toMatchObject({ status: "499", ms: "0" });
   });
 
+  it("keeps its status if HAProxy has cut it within a long method", () => {
+    const cut = sent("/").replace("GET", "A".repeat(3000)).slice(0, 2047);
+
+    expect(lineOf(`${cut}\n`)).toMatchObject({ status: "200", ms: "7", id: "ID", method: "-", path: "-" });
+  });
+
   it("is not made of other messages", () => {
     const lines = new LogLines();
 

@@ -90,6 +90,16 @@ describe("blocks and maintenance on the masters", () => {
     expect([(await current.run10Seconds()).fed, (await stale.run10Seconds()).fed]).toEqual([[], []]);
   });
 
+  it("do not come back from a master that was off for days after a maintenance had got an end", async () => {
+    const [stale, current] = [await new RuledHost().add(CLOSED), new RuledHost()];
+    await current.add({ ...CLOSED, time: 101, until: current.clock.now() + 60 });
+    await current.clock.pass(3 * 86_400);
+    await current.run10Seconds();
+    current.others = [stale];
+
+    expect((await current.run10Seconds()).fed).toEqual([]);
+  });
+
   it("pass to the successor of the only master", async () => {
     const [old, next] = [await new RuledHost().add(CLOSED), new RuledHost()];
     for (const record of (await old.request("hand-over", {})).result)

@@ -380,6 +380,15 @@ describe("blocks and maintenance", () => {
     expect(await statusOf("http://limited.lan/open")).toBe(200);
   });
 
+  it("may be 1,000 at a time", async () => {
+    await router.rule(
+      ...Array.from({ length: 950 }, (_, at) => block(`127.1.${at >> 8}.${at & 255}`)),
+      ...Array.from({ length: 50 }, (_, at) => ({ kind: "maintenance", target: `service-${at}` }) as const),
+    );
+
+    expect(await statuses("http://web.lan/", [{ from: "127.1.3.7" }, {}])).toEqual([403, 200]);
+  });
+
   it("let the challenges for certificates and the checks of load balancers through", async () => {
     await router.rule({ kind: "maintenance", target: "web" });
     const challenge = "/.well-known/acme-challenge/abc";
@@ -387,6 +396,7 @@ describe("blocks and maintenance", () => {
     expect((await router.ask(`http://shop.example.com${challenge}`)).body).toMatch(/^abc\./);
     expect((await router.ask(`http://web.lan${challenge}`)).copy).toBe("web");
     expect(await statusOf(`http://web.lan${challenge}/../../../a`)).toBe(503);
+    expect(await statusOf(`http://web.lan${challenge}?rest_route=/posts`)).toBe(503);
     expect(await statusOf("http://web.lan/.well-known/cdktf-mesos/health")).toBe(200);
   });
 

@@ -72,7 +72,7 @@ export interface RouterOptions {
    */
   readonly sharedAddress?: string;
   /**
-   * Whether each agent keeps a log of its requests, which the command `requests` searches. To turn it off also deletes it.
+   * Whether each agent keeps a log of its requests, which the command `requests` searches. Turning it off also deletes it.
    *
    * @default true
    */

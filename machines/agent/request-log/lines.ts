@@ -23,8 +23,9 @@ const PLAIN = String.raw` status=\d+ bytes=\d+ ms=\d+ id=\S+ method=${METHOD} pa
 /** The last choice takes HAProxy's other messages. */
 const SENT = new RegExp(String.raw`^${HEAD}(?:(?=${PLAIN})|( status=.*))|^.*\n`, "gm");
 
+/** HAProxy cuts a long line, even within the method. */
 const REST = new RegExp(
-  String.raw`^ status=(\S+) bytes=(\d+) ms=(\S+) id=(\S+) method=(?:(${METHOD})|\S*) path=(\S*)(?: host=(?:(${HOST})$)?)?`,
+  String.raw`^ status=(\S+) bytes=(\d+) ms=(\S+) id=(\S+) method=(?:(${METHOD})(?= )|\S*)(?: path=(\S*))?(?: host=(${HOST})$)?`,
 );
 
 /** The status for a client that has gone before the answer, as in nginx. */

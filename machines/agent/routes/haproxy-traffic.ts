@@ -16,7 +16,8 @@ const COUNTED_CLIENT = "var(txn.client),ipmask(32,64)";
 /** A full table forgets its oldest client. */
 const MOST_CLIENTS = "100k";
 
-export const ACME_CHALLENGE = "{ path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }";
+/** An authority sends no query. With one, a visitor could reach any page of some applications during maintenance. */
+export const ACME_CHALLENGE = "{ pathq -m reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }";
 
 /** For the frontend. @param socket undefined if the log is turned off */
 export function logging(socket: string | undefined, hasProxies: boolean): string[] {

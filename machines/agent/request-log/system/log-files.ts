@@ -63,8 +63,7 @@ export class LogFiles {
     let { current } = this;
     const isFull = current !== undefined && current.bytes + lines.length > this.fileBytes;
     if (current === undefined || isFull || Math.abs(now - current.since) > FILE.seconds) {
-      // Without room, the next file takes the place of the oldest ones.
-      this.tidy(isFull && this.room(this.folder) < 2 * this.fileBytes);
+      this.tidy(true);
       this.current = current = { path: `${this.folder}/${Math.floor(now * 1000)}.log`, since: now, bytes: 0 };
     }
     current.bytes += lines.length;
@@ -74,13 +73,19 @@ export class LogFiles {
     this.mayBeCut = false;
   }
 
-  /** Deletes the files that are too old, and as many more as leave room for a whole new one. */
-  public tidy(mustNotGrow = false): void {
-    const { folder, limits } = this;
+  /**
+   * Deletes the files that are too old, and as many more as leave room for a whole new one.
+   *
+   * @param beginsFile if so, and the disk is nearly full, it frees as much as the last file has taken
+   */
+  public tidy(beginsFile = false): void {
+    const { folder, limits, fileBytes } = this;
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const files = listFiles(folder);
     let used = files.reduce((sum, { bytes }) => sum + bytes, 0);
-    const most = Math.min(limits.mebibytes * MIB, mustNotGrow ? used : Infinity) - this.fileBytes;
+    const mustNotGrow = beginsFile && used > fileBytes && this.room(folder) < 2 * fileBytes;
+    const before = Math.max(used - (files[files.length - 1]?.bytes ?? 0), fileBytes);
+    const most = Math.min(limits.mebibytes * MIB - fileBytes, mustNotGrow ? before : Infinity);
     for (const { path, begin, bytes } of files) {
       if (used <= most && begin > (this.clock.now() - limits.days * 86_400) * 1000) break;
       unlinkSync(path);

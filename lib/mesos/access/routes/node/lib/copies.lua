@@ -37,16 +37,17 @@ local function read_latest()
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id or (id == latest.id and its_time == latest.time) then return latest end
   local text, new = read("copies") or "", { id = id, time = its_time, copies = {}, holds = {}, held = "/", verdicts = {} }
-  for name, copy in text:gmatch("(%S+) (%S+ %S+) %S+\n") do
+  -- Without "%f", Lua would try each letter of a long verdict as the start of a name, and so stall HAProxy for seconds.
+  for name, copy in text:gmatch("%f[%g](%S+) (%S+ %S+) %S+\n") do
     new.copies[name] = (new.copies[name] or "") .. copy .. "\n"
   end
-  for name, ends in text:gmatch("(%S+) until (%d+)\n") do
+  for name, ends in text:gmatch("%f[%g](%S+) until (%d+)\n") do
     local hold = latest.holds[name] or {}
     if hold.ends ~= tonumber(ends) then hold = { ends = tonumber(ends), waiting = 0 } end
     if new.copies[name] ~= latest.copies[name] or not hold.probes then hold.probes = {} end
     new.holds[name], new.held = hold, new.held .. name .. "/"
   end
-  for network, verdict in ("\n" .. text):gmatch("\n(%S+) gets (%S+)") do table.insert(new.verdicts, { network, verdict }) end
+  for network, verdict in text:gmatch("%f[%g](%S+) gets (%S+)\n") do table.insert(new.verdicts, { network, verdict }) end
   if latest ~= before then return read_latest() end -- HAProxy has interrupted an action, and newer files may have been read since
   latest = new
   return new
