@@ -10,8 +10,8 @@ import { describeStory, lab, type RunOptions, type Steps } from "../harness";
 import { addressesByRole, bootHosts } from "../hosts/boot-hosts";
 import { mustSucceed, runScript } from "../lab-cluster";
 
-/** It blocks nothing of the cluster, but a host without any such rule needs no check. */
-const OWNERS_RULE = "-A INPUT -p tcp -m tcp --dport 23 -j DROP";
+/** A host without any such rule needs no check. It has no port, because 1.8.7 cannot list one that a newer iptables has written. */
+const OWNERS_RULE = "-A INPUT -s 192.0.2.7/32 -j DROP";
 
 describeStory({
   name: "second-deploy",
