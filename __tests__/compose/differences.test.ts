@@ -42,6 +42,9 @@ const EXAMPLES: Record<DifferenceId, [affected: string, unaffected: string]> = {
   "copied-mounts": ["volumes: [./start.sh:/start.sh]", "volumes: [./data:/data]"],
   "memory-limit": ["", "mem_limit: 1g"],
   "pinned-tags": ["pull_policy: always", "pull_policy: missing"],
+  "resets-always-work": ["tmpfs: !override [!reset /run]", "tmpfs: !override [/run]"],
+  "last-entry-wins": ["volumes: [./a:/d, ./b:/d, ./a:/d]", "volumes: [./a:/d, ./b:/d]"],
+  "missing-values": ["ports:", "command:"],
   "command-defaults": ["depends_on: {db: {condition: service_started, required: false}}", ""],
 };
 

@@ -2,6 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
 import { posix } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { dockerNameOf } from "../../lib/compose/planning/volume-folders";
+import { dependenciesOf } from "../../lib/compose/reading/needs";
+import type { Project, Service } from "../../lib/compose/reading/model";
 import { FILE } from "../../lib/compose/reading/file-keys";
 import { Findings } from "../../lib/compose/reading/findings";
 import { readProject } from "../../lib/compose/reading/project";
@@ -13,14 +17,17 @@ type Json = Record<string, unknown>;
 /** A reading in a form that both sides have, or `"refused"`. */
 export type Reading = Json | "refused";
 
-export function ourReading(files: readonly string[], shell: Record<string, string> = {}): Reading {
-  const findings = new Findings();
+export function ourReading(
+  files: readonly string[],
+  shell: Record<string, string> = {},
+  findings = new Findings(),
+): Reading {
   const project = readProject(
     { files, shell: (name) => (Object.hasOwn(shell, name) ? shell[name] : undefined) },
     findings,
   );
   if (project === undefined || findings.hasRefusals) return "refused";
-  return comparable(plain(project.tree) as Json);
+  return comparable({ ...(plain(project.tree) as Json), name: project.lookup("COMPOSE_PROJECT_NAME") });
 }
 
 /** @param program the path of `docker-compose`, which needs no daemon for this */
@@ -29,6 +36,15 @@ export function theirReading(
   files: readonly string[],
   shell: Record<string, string> = {},
 ): Reading {
+  return theirAnswer(program, files, shell).reading;
+}
+
+/** Their reading, and the reason for a refusal. */
+export function theirAnswer(
+  program: string,
+  files: readonly string[],
+  shell: Record<string, string>,
+): { reading: Reading; error: string } {
   const cwd = files.find((file) => statSync(file).isDirectory());
   const args = [
     ...files.flatMap((file) => (file === cwd ? [] : ["--file", file])),
@@ -36,46 +52,61 @@ export function theirReading(
     "--format",
     "json",
   ];
-  const { status, stdout, error } = spawnSync(program, args, {
+  const { status, stdout, stderr, error } = spawnSync(program, args, {
     cwd,
     env: { ...shell, HOME: process.env.HOME },
     encoding: "utf8",
   });
   if (error !== undefined) throw error;
   // It escapes each $, so that its output can be read again.
-  return status === 0 ? comparable(JSON.parse(stdout.replaceAll("$$", () => "$")) as Json) : "refused";
+  const reading =
+    status === 0 ? comparable(JSON.parse(stdout.replaceAll("$$", () => "$")) as Json) : "refused";
+  return { reading, error: stderr };
 }
 
 /** The services with the keys that are carried out, without the defaults that Compose adds. */
-function comparable({ services = {} }: Json): Json {
+function comparable(project: Json): Json {
+  const { services = {} } = project;
   const shape = FILE.keys?.services?.shape.each;
   const entries = Object.entries(services as Record<string, Json>);
   return Object.fromEntries(
-    entries.map(([name, service]) => [name, carriedOut(shape, withDefaults(service))]),
+    entries.map(([name, service]) => [
+      name,
+      {
+        ...(carriedOut(shape, withDefaults(service)) as Json),
+        uses: declarationsFor(service, project as Project),
+      },
+    ]),
   );
 }
 
-function withDefaults(service: Json): Json {
-  const {
-    build,
-    healthcheck,
-    secrets,
-    configs,
-    ulimits,
-    networks,
-    depends_on,
-    links,
-    volumes_from,
-    extra_hosts,
-  } = service as {
-    [key in "build" | "healthcheck" | "ulimits" | "networks" | "depends_on"]?: Json;
-  } & { [key in "secrets" | "configs"]?: Json[] } & {
-    [key in "links" | "volumes_from" | "extra_hosts"]?: string[];
+/** The parts at the top of a project that a service uses. Compose prints no others. */
+function declarationsFor(service: Service, project: Project): Json {
+  const { name = "", volumes = {}, networks, secrets, configs } = project;
+  const named = (service.volumes ?? []).flatMap(({ source = "" }) => (source in volumes ? source : []));
+  const contents = (grants: Service["secrets"] = [], declared: Project["secrets"]) =>
+    [
+      ...new Set(grants.map(({ source }) => declared?.[source]?.file ?? declared?.[source]?.content ?? "")),
+    ].sort();
+  return {
+    volumes: named.map((key) => [
+      dockerNameOf(key, volumes[key] ?? {}, name),
+      Boolean(volumes[key]?.external),
+    ]),
+    internal: Object.keys(service.networks ?? {})
+      .filter((key) => networks?.[key]?.internal)
+      .sort(),
+    secrets: contents(service.secrets, secrets),
+    configs: contents(service.configs, configs),
   };
-  const implied = [...(links ?? []), ...(volumes_from ?? [])].map((one) => [
-    one.split(":")[0],
-    { condition: "service_started", required: true },
-  ]);
+}
+
+function withDefaults(service: Json): Json {
+  const { build, deploy, healthcheck, secrets, configs, ulimits, networks, extra_hosts } = service as {
+    [key in "build" | "deploy" | "healthcheck" | "ulimits" | "networks"]?: Json;
+  } & { [key in "secrets" | "configs"]?: Json[] } & {
+    extra_hosts?: string[];
+  };
   const granted = (folder: string, grants?: Json[]) =>
     grants?.map((one) => ({
       ...one,
@@ -86,6 +117,9 @@ function withDefaults(service: Json): Json {
   return {
     ...service,
     env_file: undefined,
+    entrypoint: isDeepStrictEqual(service.entrypoint, [""]) ? [] : service.entrypoint,
+    labels: mapValues(service.labels as Json, (one) => one ?? ""),
+    deploy: deploy && { ...deploy, labels: mapValues(deploy.labels as Json, (one) => one ?? "") },
     build: build && { dockerfile: build.dockerfile_inline ? undefined : "Dockerfile", ...build },
     healthcheck: { ...healthcheck, ...Object.fromEntries(times) },
     stop_grace_period: seconds(service.stop_grace_period),
@@ -95,10 +129,10 @@ function withDefaults(service: Json): Json {
     })),
     secrets: granted("/run/secrets", secrets),
     configs: granted("/", configs),
-    extra_hosts: extra_hosts && [...extra_hosts].sort(),
+    extra_hosts: extra_hosts && [...new Set(extra_hosts)].sort(),
     ulimits: mapValues(ulimits, (one) => (typeof one === "object" ? one : { soft: one, hard: one })),
     networks: mapValues(networks, (one) => ({ aliases: [], ...(one as Json) })),
-    depends_on: { ...Object.fromEntries(implied), ...depends_on },
+    depends_on: dependenciesOf(service),
   };
 }
 

@@ -4,6 +4,8 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../lib";
 import { lostData, refuseLostData } from "../../cli/deploy/kept-data";
+import { changesOf } from "../../cli/deploy/summary/changes";
+import { movedFolders } from "../../cli/deploy/summary/data-records";
 import type { Declaration } from "../../cli/deploy/summary/declarations";
 import { readStack } from "../../client/stacks/stack-files";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
@@ -123,5 +125,18 @@ describeTerraform("a live Compose application", () => {
 
     expect(output).toContain("are not set:\n  PASSWORD\n");
     expect(output).not.toContain("missing now");
+  });
+
+  it("gets its volume at another path, and the plan says that the folder moves", async () => {
+    const props = { abandonedData: ["blog-data/services/db/srv/data"] };
+    expect(await declare("rows:/a/b", ENV, props).apply()).toMatchObject({ code: 0 });
+    const stack = declare("rows:/a", ENV);
+    const [template, plan] = [readStack(stack.directory), await stack.planJson()];
+
+    await refuseLostData({ name: "one", folder: stack.directory, template, plan, lines: [] });
+
+    expect(movedFolders(changesOf(plan, template))).toMatchObject([
+      { name: "blog-data/volumes/rows", detail: "moves from /a/b to /a in blog-db, and its data stays" },
+    ]);
   });
 });

@@ -275,6 +275,11 @@ services:
       ".env": "COMPOSE_PROFILES=a,b\n",
     },
   },
+  "octal escapes, /dev/null and a host with two addresses": {
+    files: one('env_file: [/dev/null, a.env]\nextra_hosts: ["pair=192.0.2.1,[::1]"]', {
+      "a.env": String.raw`A="\0101 \01011 \0351 \012 \0 \0400 \089 \\0101 \101"`,
+    }),
+  },
   "a byte-order mark and CRLF": {
     files: {
       "compose.yaml":

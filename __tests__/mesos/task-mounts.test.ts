@@ -93,7 +93,7 @@ describe("the mounts of a task", () => {
     [{ files: { "/a": TaskFile.fromSecret(TaskSecret.fromTerraform("literal")) } }, `'files["/a"]' must`],
     [{ files: { "/a": TEXT, "/a/b": TEXT } }, `must have no path within a file, got "/a/b" within "/a"`],
     [{ files: { "/a": TEXT }, tmpfs: [{ path: "/a" }] }, `must have different paths, got "/a" twice`],
-    [{ tmpfs: [{ path: "/dev/shm" }] }, "set its size with 'sharedMemoryMiB'"],
+    [{ tmpfs: [{ path: "/dev/shm" }], sharedMemoryMiB: 1 }, '"/dev/shm" twice'],
     [
       { tmpfs: [{ path: "/a", mode: "7,exec" }] },
       `'tmpfs.mode' must be octal digits like "1777", got "7,exec"`,

@@ -119,6 +119,16 @@ describe("the mounts of a task on its agent", () => {
     expect(start(props, script)).toEqual(printed("cache\ndev/shm\nrun/data\n700\n1777\n2 3\ntmp\nwork\n"));
   });
 
+  it("may be at /mnt and /dev/shm, also with a read-only root", () => {
+    write("source/a", "at /mnt ");
+    write("prepare", 'mount --bind -o X-mount.mkdir . "$1/mnt/mesos/sandbox"');
+    const files = { "/mnt": TaskFile.fromPath(path("source")) };
+    const props = { readOnlyRoot: true, files, tmpfs: [{ path: "/dev/shm", sizeMiB: 2 }] };
+
+    const script = "cat mnt/a; df -m --output=size dev/shm | tail -n 1 | xargs";
+    expect(start(props, script)).toEqual(printed("at /mnt 2\n"));
+  });
+
   it.each([
     ["/var", true, "/var must be a file in the container, or a path at which one can be created\n"],
     ["/loop", true, "/loop is behind a loop of links\n"],

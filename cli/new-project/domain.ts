@@ -5,6 +5,7 @@ import type { Inspection } from "../../lib/compose/inspection";
 import type { ClusterPlan } from "./cluster-plan";
 import { routeLines } from "./compose-program";
 import { isPrivate } from "./own-address";
+import { pageFlags } from "./page-choice";
 
 /** Advice for a domain that the file's own proxy is not known to serve over HTTPS. */
 export function proxyDomainAdvice(domain: string, service: string): string {
@@ -19,6 +20,10 @@ export function checkDomain(domain: string, compose?: Inspection): void {
       `--domain must be a public name, got "${domain}", for which Let's Encrypt issues no certificate; leave it out to use HTTP`,
     );
   if (compose === undefined || compose.web) return;
+  if (compose.otherPages.length > 0)
+    throw new Error(
+      `--domain needs a web page, and a wrong guess would open another port; choose it with ${pageFlags(compose)}`,
+    );
   throw new Error(
     routeLines(compose).length > 0
       ? `the Compose file has its own routes for a proxy; put ${domain} into those, and leave out --domain`

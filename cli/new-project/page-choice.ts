@@ -8,7 +8,7 @@ import { answerTo, type Surroundings } from "./surroundings";
 const nameOf = ({ service, port }: WebPort): string => `${service}:${port}`;
 
 /**
- * The page from `--page`, or else from a question if there are several.
+ * The page from `--page`, or else from a question if there are several, or the only one is in doubt.
  *
  * @returns undefined if the inspection's own choice stays
  * @throws Error if the file has no such page
@@ -20,23 +20,36 @@ export async function choosePage(
 ): Promise<WebPort | undefined> {
   if (given !== undefined) return readPage(given, inspection);
   const { web, otherPages } = inspection;
-  if (web === undefined || otherPages.length === 0) return undefined;
-  const question = `Which is the web page: ${[web, ...otherPages].map(nameOf).join(", ")}`;
-  const answer = await answerTo(question, nameOf(web), (text) => nameOf(readPage(text, inspection)), around);
-  return answer === nameOf(web) ? undefined : readPage(answer, inspection);
+  if (otherPages.length === 0) return undefined;
+  const pages = [web ?? [], otherPages].flat();
+  const names = pages.map(
+    (one) => `${nameOf(one)}${isBound(one, inspection) ? " (private in the file)" : ""}`,
+  );
+  const [question, proposal] = [`Which is the web page: ${names.join(", ")}`, web && nameOf(web)];
+  const answer = await answerTo(question, proposal, (text) => nameOf(readPage(text, inspection)), around);
+  return answer === undefined || answer === proposal ? undefined : readPage(answer, inspection);
+}
+
+/** Whether the file publishes a port only on localhost, or on another single address. */
+function isBound(page: WebPort, { ports }: Inspection): boolean {
+  const isPage = ({ service, taskPort }: ListedPort) => service === page.service && taskPort === page.port;
+  return ports.closed.some((one) => isPage(one) && one.isBound) && !ports.open.some(isPage);
+}
+
+/** The options that choose the likeliest of the other pages. */
+export function pageFlags({ otherPages }: Inspection): string {
+  const others = otherPages.slice(0, 3).map((one) => `--page ${nameOf(one)}`);
+  return others.join(" or ") || "--page SERVICE:PORT";
 }
 
 /** Names the choice, and how to change it. */
-export function pageNotes({ web, otherPages, ports }: Inspection): string[] {
+export function pageNotes(inspection: Inspection): string[] {
+  const { web } = inspection;
   if (web === undefined) return [];
-  const isPage = ({ service, taskPort }: ListedPort) => service === web.service && taskPort === web.port;
-  const isLocal = ports.closed.some((one) => isPage(one) && one.isBound);
-  const others = otherPages.slice(0, 3).map((one) => `--page ${nameOf(one)}`);
-  const flags = others.join(" or ") || "--page SERVICE:PORT";
-  const note = `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${flags}.`;
+  const note = `The page is port ${web.port} of ${web.service}. For another one, move the route in main.ts, or create the project with ${pageFlags(inspection)}.`;
   const warning =
     "warning: the file publishes that port on one address only, but the route opens it. If it must stay private, remove the route.";
-  return isLocal ? [note, warning] : [note];
+  return isBound(web, inspection) ? [note, warning] : [note];
 }
 
 function readPage(text: string, inspection: Inspection): WebPort {

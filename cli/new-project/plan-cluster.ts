@@ -7,7 +7,7 @@ import { needsCertificates, routeLines } from "./compose-program";
 import { checkDomain, domainAdvice } from "./domain";
 import { EXAMPLE } from "./cluster-program";
 import { needsOf } from "./machine-size";
-import { pageNotes } from "./page-choice";
+import { pageFlags, pageNotes } from "./page-choice";
 import { planAws } from "./plan-aws";
 import { planHosts } from "./plan-hosts";
 import { portAdvice } from "./port-advice";
@@ -82,7 +82,7 @@ function workloadOf(compose: Inspection, options: ClusterOptions): Workload {
 
 function audience(plan: ClusterPlan, compose?: Inspection): string {
   if (compose && !compose.web && !compose.ports.ownProxy && routeLines(compose).length === 0)
-    return "No port of the file looks like a web page, so there is no URL. To get one, give a service routes in main.ts, or create the project with --page SERVICE:PORT.";
+    return `${compose.otherPages.length > 0 ? "No port was chosen as the web page" : "No port of the file looks like a web page"}, so there is no URL. To get one, give a service routes in main.ts, or create the project with ${pageFlags(compose)}.`;
   const ofRoutes = compose ? "routeCidrs" : "the route's cidrs";
   const property = plan.domain || plan.needsCertificates ? ofRoutes : "router.cidrs";
   if (!plan.isPublic && !plan.addresses?.includes("0.0.0.0/0"))

@@ -47,12 +47,15 @@ export function portAdvice(
     ),
   ];
   if (ownProxy === undefined) return { notes, todos: [] };
-  const { service, urls, needsChallenge } = ownProxy;
+  const { service, urls, needsChallenge, isGuess } = ownProxy;
+  const subject = isGuess
+    ? `If ${service} orders its own certificate, it gets none`
+    : `${service} gets no certificate`;
   const names = urls.map((url) => url.replace(/^\w+:\/\/|:\d+$/g, ""));
   const todos = [
     domain !== undefined && !urls.includes(`https://${domain}`) ? proxyDomainAdvice(domain, service) : [],
     needsChallenge && !isPublic
-      ? `${service} gets no certificate until Let's Encrypt can reach it. Set portCidrs in main.ts to ["0.0.0.0/0"], as --public does. To stay private, see docs/reference/compose-ports.md.`
+      ? `${subject} until Let's Encrypt can reach it. Set portCidrs in main.ts to ["0.0.0.0/0"], as --public does. To stay private, see docs/reference/compose-ports.md.`
       : [],
   ].flat();
   const all = [...new Set(names.concat(domain ?? []))].join(", ");

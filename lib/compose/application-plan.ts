@@ -59,13 +59,18 @@ export interface ApplicationPlan {
 /**
  * Reads and plans an application. What is wrong with its files is among the findings.
  *
+ * @param others the services of other profiles to add as jobs, instead of those that the command `run` asks for
  * @throws ValidationError if a property is not valid, or names a service or a mount that the files lack
  */
-export function applicationPlan(scope: Construct, props: ComposeApplicationProps): ApplicationPlan {
+export function applicationPlan(
+  scope: Construct,
+  props: ComposeApplicationProps,
+  others?: readonly string[],
+): ApplicationPlan {
   validateProps(scope, props);
   const { files = ["."], envFiles, profiles, services: options = {} } = props;
   const applicationName = applicationNameOf(scope, props);
-  const added = addedServices(applicationName);
+  const added = others ?? addedServices(applicationName);
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);

@@ -58,6 +58,9 @@ const SIGNS: Readonly<
     files.length > 0 ||
     mounts.some(({ kind, upload }) => kind === ComposeMount.FILES || upload?.files.length),
   "memory-limit": ({ service: { keys } }) => !(keys.mem_limit ?? keys.deploy?.resources?.limits?.memory),
+  "resets-always-work": ({ service }) => service.isReadWith("resets-always-work"),
+  "last-entry-wins": ({ service }) => service.isReadWith("last-entry-wins"),
+  "missing-values": ({ service }) => service.isReadWith("missing-values"),
   "command-defaults": ({ service }) => service.keys.depends_on !== undefined,
   "pinned-tags": ({ service: { keys, tree } }) =>
     !keys.build && /^(?:always|daily|weekly|every_|refresh)/.test(String(find(tree, "pull_policy")?.value)),

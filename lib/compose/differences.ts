@@ -96,6 +96,21 @@ export const DIFFERENCES = {
     reason: "Replicas, restarts and rollbacks must run the same image.",
     instead: "Run `deploy --pull`.",
   },
+  "resets-always-work": {
+    here: "`!reset` and `!override` also work on an entry of a list, such as a variable, within `!override`, and on `null`.",
+    reason: "Compose ignores them there, and so keeps a variable such as `DEBUG` in production.",
+    instead: "Remove the tag.",
+  },
+  "last-entry-wins": {
+    here: "Of several entries for one variable, label, mount or secret, the last always wins.",
+    reason: "With three or more, Compose 5.5 can take the last for a duplicate, and drop it.",
+    instead: "Remove the entry that is not meant.",
+  },
+  "missing-values": {
+    here: "A key may be empty, a ulimit may lack `hard`, and a later file may complete a ulimit or a dependency.",
+    reason: "Compose refuses such a file, although its meaning is clear.",
+    instead: "Write the value, or remove the key.",
+  },
   "command-defaults": {
     here: "`run` and `start` ignore `depends_on`, `logs` prints 10 lines, and `kill` needs a name.",
     reason: "Scripts rely on it, and `run` must not undo a `stop`.",

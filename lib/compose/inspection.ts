@@ -18,7 +18,7 @@ import { type PortSummary, portSummary } from "./ports/summary";
 import type { PlannedRoute } from "./proxies/planned-routes";
 import { type Finding, findingLines, type Level, pathFrom } from "./reading/findings";
 import { remediesFor, type Remedy } from "./remedies";
-import { type WebPort, webPortsOf } from "./web-port";
+import { pagesIn, type WebPort } from "./web-port";
 
 /** The plan for a Compose file, without secret values. */
 export interface Inspection {
@@ -26,9 +26,9 @@ export interface Inspection {
   readonly services: readonly InspectedService[];
   /** The proxy's mail address for certificates, unless it comes from a variable. */
   readonly acmeEmail?: string;
-  /** The port that looks like that of the web page, if the file gives no routes. */
+  /** The port that looks like that of the web page, if the file gives no routes and leaves no doubt. */
   readonly web?: WebPort;
-  /** The other ports that may be the page. */
+  /** The other ports that may be the page, the likeliest first. */
   readonly otherPages: readonly WebPort[];
   /** The file's ports in a new project, beside the route to its page. */
   readonly ports: PortSummary;
@@ -76,6 +76,8 @@ export interface InspectedService {
   }[];
 }
 
+type Options = Omit<ComposeApplicationProps, "cluster">;
+
 const HOSTS = {
   masters: [{ host: "192.0.2.1" }],
   agents: [{ host: "192.0.2.2" }],
@@ -88,11 +90,20 @@ const HOSTS = {
  * @param outdir an empty folder, which the caller removes
  * @throws ValidationError if an option is not valid
  */
-export function inspectCompose(
-  options: Omit<ComposeApplicationProps, "cluster">,
-  outdir: string,
-  mayBeOnAws = true,
-): Inspection {
+export function inspectCompose(options: Options, outdir: string, mayBeOnAws = true): Inspection {
+  const { scope, props } = scratchStack(options, outdir);
+  const plan = applicationPlan(scope, props);
+  const { volume } = declareApplication(scope, props, plan);
+  if (mayBeOnAws) reportMailServers(plan.services);
+  const inspection = inspectionOf(
+    plan,
+    props.portCidrs.includes("0.0.0.0/0"),
+    otherProfiles(plan, options, outdir),
+  );
+  return { ...inspection, volumeGiB: volume && VOLUME_GIB };
+}
+
+function scratchStack(options: Options, outdir: string) {
   const stack = new TerraformStack(new App({ outdir }), "compose");
   const props = {
     portCidrs: ["192.0.2.3/32"],
@@ -103,18 +114,38 @@ export function inspectCompose(
       ...HOSTS,
     }),
   };
-  const scope = new Construct(stack, "Application");
-  const plan = applicationPlan(scope, props);
-  const { volume } = declareApplication(scope, props, plan);
-  if (mayBeOnAws) reportMailServers(plan.services);
-  return { ...inspectionOf(plan), volumeGiB: volume && VOLUME_GIB };
+  return { scope: new Construct(stack, "Application"), props };
 }
 
-function inspectionOf(plan: ApplicationPlan): Inspection {
-  const { web, otherPages } = pagesOf(plan);
+/** Plans the services of other profiles as the command `run` would, and warns of each refusal. */
+function otherProfiles(first: ApplicationPlan, options: Options, outdir: string): Finding[] {
+  const added = first.outline.filter(({ isInactive }) => isInactive).map(({ name }) => name);
+  if (
+    added.length === 0 ||
+    first.findings().some(({ level, topic }) => level === "refused" && topic !== "consent")
+  )
+    return [];
+  const { scope, props } = scratchStack(options, outdir);
+  const plan = applicationPlan(scope, props, added);
+  declareApplication(scope, props, plan);
+  return plan
+    .findings()
+    .filter(
+      ({ level, path }) => level === "refused" && path[0] === "services" && added.includes(String(path[1])),
+    )
+    .map((one) => ({
+      ...one,
+      level: "warning",
+      topic: undefined,
+      text: `its profile is not active, and the command run cannot start it: ${one.text}`,
+    }));
+}
+
+function inspectionOf(plan: ApplicationPlan, isPublic: boolean, more: readonly Finding[]): Inspection {
+  const { web, otherPages } = pagesOf(plan, isPublic);
   const ports = portsBeside(web, plan);
   // `ports` lists the closed ones.
-  const findings = findingsWith(web, plan).filter(
+  const findings = [...findingsWith(web, plan), ...more].filter(
     ({ level, path }) => level !== "decided" || path.at(-1) !== "ports",
   );
   const refusals = findings.filter(({ level }) => level === "refused");
@@ -164,9 +195,9 @@ function findingsWith(web: WebPort | undefined, plan: ApplicationPlan): Finding[
 }
 
 /** A route in the options is the user's choice of the page. */
-function pagesOf({ services }: ApplicationPlan): Pick<Inspection, "web" | "otherPages"> {
-  const pages = webPortsOf(services);
-  const [web = pages[0]] = services.flatMap(({ service: { name, options } }) =>
+function pagesOf({ services }: ApplicationPlan, isPublic: boolean): Pick<Inspection, "web" | "otherPages"> {
+  const { candidates: pages, guess } = pagesIn(services, isPublic);
+  const [web = guess] = services.flatMap(({ service: { name, options } }) =>
     (options.routes ?? []).flatMap(({ port }) => (port === undefined ? [] : { service: name, port })),
   );
   return { web, otherPages: pages.filter((one) => one.service !== web?.service || one.port !== web.port) };

@@ -21,7 +21,7 @@ export interface ContainerSpec {
   readonly init?: Init;
   /** The names of each replica, for a task with `init` and a network of its own. */
   readonly identity?: Identity;
-  /** Addresses by name, for `/etc/hosts`. */
+  /** Addresses by name, for `/etc/hosts`. Several of one name have commas between them. */
   readonly extraHosts?: Readonly<Record<string, string>>;
   /** The ARN of the task's IAM role. */
   readonly role?: string;

@@ -17,6 +17,8 @@ export interface DataMount extends DataFolder {
   readonly isReadOnly?: boolean;
   /** The key for it in `dataFolders`. Absent if the program has chosen the mount. */
   readonly key?: string;
+  /** The key that it would have without the other volumes of its Compose file, if that is another. */
+  readonly usualKey?: string;
 }
 
 /** A database server, and the mounted folders with its data. */
@@ -27,6 +29,8 @@ export interface Database {
   readonly folders: readonly DataFolder[];
   /** Whether its image converts the data of earlier versions. */
   readonly isConverter?: boolean;
+  /** Whether it is PostgreSQL 18 or later with its default `PGDATA`, and with a mount at the path that these versions expect. */
+  readonly isAtHome?: boolean;
 }
 
 /** Where a service or a job keeps its data. The state has a list of these, so it is a stored format. */
@@ -74,6 +78,21 @@ export interface DataLoss extends Pick<ServiceData, "task" | "application" | "is
   readonly isUncertain: boolean;
   /** The entry of `dataFolders` that keeps it, if there is one. */
   readonly entry?: readonly [key: string, folder: string];
+  /** The key of another volume that gets its folder, and must make way for that entry. */
+  readonly rival?: string;
+  /** Whether its Compose file makes its volume the same as another one. */
+  readonly isJoined?: boolean;
+  /** A mount that takes its folder away from this path, or brings it here. */
+  readonly move?: MountMove;
+}
+
+/** A writable folder that a service gets at another path. */
+export interface MountMove {
+  readonly task: string;
+  readonly was: DataMount;
+  readonly is: DataMount;
+  /** The folder of the image's `VOLUME` that may have been at the new path. */
+  readonly hidden?: DataFolder;
 }
 
 /** Key of the list of services, in the input of the record and in the trigger of its memory. */
@@ -185,18 +204,22 @@ function lossesOf(
   // A new mount may hide a part of an old one.
   const hiding = now.mounts.filter(({ kind, isReadOnly }) => !isReadOnly && kind !== "file");
   const paths = new Set([...dataPaths(old), ...hiding.map(({ path }) => path)]);
+  const moves = movesOf(old, now);
   const losses = [...paths].flatMap((path): DataLoss[] => {
     const [was, is] = [mountAt(old, path), mountAt(now, path)];
     const [from, to] = [folderAt(was, path), folderAt(is, path)];
     if (was?.isReadOnly || isSame(from, to)) return [];
     if (now.declined?.some((one) => one === path || (one === "" && was?.kind === "image" && !is))) return [];
     if (was === undefined ? !mayMoveOut(old, path, is) : isHarmless(was, path, now, after)) return [];
+    const move = moves.find((one) => one.was === was) ?? moves.find((one) => one.is === is);
+    if (move !== undefined && isPlainMove(move, path, old, now)) return [];
     const isOfImage = (was?.kind ?? "image") === "image";
     const isUncertain = isOfImage && !old.imagePaths.includes(path);
     // The user returns to a folder that was given up, so the newer one is hardly wanted.
     const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
     const { task, application, isTask, isJob } = now;
+    const naming = from && is?.usualKey === from.folder ? afterRenaming(from, is, after) : {};
     const service = {
       task,
       formerTask: old.task,
@@ -205,12 +228,64 @@ function lossesOf(
       isTask,
       isJob,
     };
-    return [{ ...service, path, from, to, isOfImage, isUncertain, entry }];
+    return [{ ...service, path, from, to, isOfImage, isUncertain, entry, move, ...naming }];
   });
   // With a mount, the user has said where the container has its data.
   return losses
     .filter((loss) => loss.from !== undefined || loss.path !== "" || !losses.some(isMovable))
     .filter((loss) => !now.abandoned?.includes(consentFor(loss)));
+}
+
+/** The mounts that services get at other paths. */
+export function mountMoves(before: readonly ServiceData[], after: readonly ServiceData[]): MountMove[] {
+  return after.flatMap((now) => before.flatMap((old) => (old.task === now.task ? movesOf(old, now) : [])));
+}
+
+function movesOf(old: ServiceData, now: ServiceData): MountMove[] {
+  const only = (own: ServiceData, other: ServiceData) =>
+    own.mounts.filter(
+      (one) => !one.isReadOnly && !other.mounts.some((same) => same.path === one.path && isSame(same, one)),
+    );
+  const added = only(now, old);
+  return only(old, now).flatMap((was) => {
+    const is = added.find((one) => isSame(one, was));
+    if (is === undefined) return [];
+    const below = mountAt(old, is.path);
+    return {
+      task: now.task,
+      was,
+      is,
+      hidden: below?.kind === "image" ? folderAt(below, is.path) : undefined,
+    };
+  });
+}
+
+/** Describes a move, after the name of its folder. */
+export function moveText({ task, was, is, hidden }: MountMove): string {
+  const rest = hidden === undefined ? "" : `. Any files that were at ${is.path} stay in ${nameOf(hidden)}`;
+  return `moves from ${was.path} to ${is.path} in ${task}, and its data stays${rest}`;
+}
+
+/** Whether a move hides no other data at this path, and leaves no program that we know without its own. */
+function isPlainMove({ was, is }: MountMove, path: string, old: ServiceData, now: ServiceData): boolean {
+  // Beside a mount at the earlier path, such an image refuses to start, or reaches that mount through a link.
+  if (
+    now.database?.isAtHome &&
+    was.path === `${is.path}/data` &&
+    now.database.folders.some((one) => isSame(one, is))
+  )
+    return path === was.path || (path === is.path && !old.mounts.some((one) => one.path === path));
+  if (now.database?.folders.some((one) => isSame(one, is)) || now.imagePaths.includes(path)) return false;
+  return mountAt(old, path) === was && mountAt(now, path) === is;
+}
+
+/** The advice for a volume that has left its usual folder, because of the name of another one. */
+function afterRenaming(from: DataFolder, is: DataMount, after: readonly ServiceData[]): Partial<DataLoss> {
+  const mounts = after.flatMap(mountsOf);
+  if (mounts.some((one) => isSame(one, is) && one.usualKey === undefined))
+    return { entry: undefined, isJoined: true };
+  const rival = mounts.find((one) => isSame(one, from))?.key;
+  return is.key === undefined ? {} : { entry: [is.key, from.folder], rival };
 }
 
 /** Whether a container may have the data of a `VOLUME` at a path that now gets a mount. */
@@ -245,7 +320,12 @@ function entryFor(
   const isUpload = ({ kind }: DataMount) => kind === "bind" || kind === "file";
   const isTaken = (one: DataMount) => (isUpload(one) && isUpload(is) ? contains : isSame)(one, from);
   if (after.flatMap(mountsOf).some(isTaken)) return undefined;
-  if (before.flatMap(mountsOf).some((one) => isSame(one, to))) return undefined;
+  const has = (service?: ServiceData) =>
+    service !== undefined && mountsOf(service).some((one) => isSame(one, to));
+  // A removed service leaves its folder. But if it has a new name, it is among the new ones.
+  const stays = ({ task }: ServiceData) =>
+    after.some((one) => one.task === task || (has(one) && !before.some((old) => old.task === one.task)));
+  if (before.some((one) => has(one) && stays(one))) return undefined;
   if (is.kind !== "image") return is.path === path ? [is.key, from.folder] : undefined;
   if (was.kind !== "image") return undefined;
   return [is.key, from.folder.slice(0, from.folder.length - path.length)];
@@ -348,7 +428,11 @@ export function ownerOf({ task, application, isTask, isJob }: DataLoss | Service
 
 function adviceFor(owner: string, losses: readonly DataLoss[]): string[] {
   const list = (items: readonly string[]) => [...new Set(items)].join(", ");
-  const entries = losses.flatMap(({ entry }) => entry?.map((one) => JSON.stringify(one)).join(": ") ?? []);
+  const entries = losses
+    .flatMap(({ entry, rival }) =>
+      entry === undefined ? [] : rival ? [entry, [rival, `${rival}-2`]] : [entry],
+    )
+    .map((entry) => entry.map((one) => JSON.stringify(one)).join(": "));
   // The new service may be another program, which must not get that folder.
   const renamings = losses
     .filter(({ task, formerTask, entry }) => entry !== undefined && task !== formerTask)
@@ -371,6 +455,17 @@ function lossLine(loss: DataLoss): string {
   const data = task === formerTask ? "its data" : `the data of ${formerTask}`;
   const doubt = isUncertain ? `, if its image, which could not be read, has a VOLUME${path && " there"}` : "";
   const line = `${task} would no longer find ${data}${path && ` at ${path}`}${doubt}.`;
+  if (loss.rival !== undefined)
+    return `${line} Its volume and another one are two in Docker, and that folder goes to the other. If the data is this one's, keep it: the other then starts empty.`;
+  if (loss.isJoined)
+    return `${line} Its volume has the same name in Docker as another one, so both get ${to?.folder}. To keep them apart, give it another name, and plan again.`;
+  if (loss.move !== undefined && entry === undefined && from !== undefined) {
+    const { was, is } = loss.move;
+    const advice = isUncertain
+      ? "If it has none, you give up nothing by continuing."
+      : "To keep the data, undo that change.";
+    return `${line} ${nameOf(is)} moves from ${was.path} to ${is.path}, and its data stays in the volume. ${advice}`;
+  }
   if (entry !== undefined && to !== undefined)
     return `${to.folder}/`.startsWith(`${entry[0]}/`)
       ? line

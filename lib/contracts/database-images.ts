@@ -51,6 +51,9 @@ export function databaseOf(image: DatabaseImage, service: ServiceData): Database
     version: image.isMissing ? undefined : version,
     folders: [...mounts].map(({ volume, folder }) => ({ volume, folder })),
     isConverter: repository.endsWith("/pgautoupgrade") || undefined,
+    isAtHome:
+      (paths[0] === `${HOME}/${version}/docker` && service.mounts.some(({ path }) => path === HOME)) ||
+      undefined,
   };
 }
 

@@ -120,11 +120,20 @@ export function sharedResource(resource: string): string {
   return `shared-${resource}`;
 }
 
-/** Whether the agent's wrapper must make these mounts. Mesos would follow the links that tasks have put into a volume. */
+/** Mesos mounts a task's sandbox below this folder. A mount there hides it from the task. */
+export const SANDBOX_PARENT = "/mnt";
+
+/**
+ * Whether the agent's wrapper must make these mounts. Mesos would follow the links that tasks have put into a volume, and its own mounts
+ * must come first.
+ */
 export function needsWrapper(mounts: readonly Mount[]): boolean {
   return mounts.some(
     ({ container_path: path, sub_path: subPath }) =>
-      subPath !== undefined || mounts.some((outer) => path.startsWith(`${outer.container_path}/`)),
+      subPath !== undefined ||
+      path === SANDBOX_PARENT ||
+      path.startsWith("/dev/") ||
+      mounts.some((outer) => path.startsWith(`${outer.container_path}/`)),
   );
 }
 

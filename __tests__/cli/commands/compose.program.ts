@@ -23,6 +23,27 @@ describe("compose", () => {
     expect(status).toBe(0);
   });
 
+  it.each(["pgdata", "logs/app.log"])("advises .dockerignore for %s if a build may not read it", (closed) => {
+    const cwd = writeProject({
+      "compose.yaml": "services: { web: { build: . } }",
+      Dockerfile: "FROM scratch\nCOPY Dockerfile /",
+      "pgdata/": "",
+      "logs/app.log": "",
+    });
+    fs.chmodSync(join(cwd, closed), 0);
+    // Root would read it anyway.
+    const asUser =
+      process.getuid?.() === 0 ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];
+    const words = [...asUser, process.execPath, join(REPOSITORY, "tools/bin/cdktf-mesos.js"), "compose"];
+    const compose = () => spawnSync("env", words, { cwd, encoding: "utf8" });
+
+    expect(compose().stdout).toContain(
+      `got "${closed}"; if the image does not need it, list it in "${cwd}/.dockerignore"`,
+    );
+    fs.writeFileSync(join(cwd, ".dockerignore"), closed);
+    expect(compose().status).toBe(0);
+  });
+
   it("says how a project gets the profiles and variables of its options", () => {
     const folder = writeProject({
       "compose.yaml": "services: { a: { image: a, profiles: [w] } }",

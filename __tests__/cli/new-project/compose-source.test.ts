@@ -140,7 +140,7 @@ describe("ports", () => {
   it.each([
     ["8080:80", "allow 10.0.0.0/8", "", 0, /serves http:..a.org:8080 itself.*\n.*point a.org to/],
     ["8080:80, 8443:443", "listen 443 ssl", "", 0, /serves https:..a.org:8443 itself/],
-    ["127.0.0.1:8080:80", "allow 10.0.0.0/8", "", 1, /admits everyone[^]*but the route opens it/],
+    ["127.0.0.1:8080:80", "allow 10.0.0.0/8", "--page web", 1, /admits everyone[^]*but the route opens it/],
     ["80:80, 443:443", "listen 80", "--domain a.org", 0, /have a.org and its certificate/],
   ])("%s of nginx with %s keep their meaning, or get advice", async (ports, rule, flags, count, text) => {
     const folder = writeProject({
@@ -152,6 +152,36 @@ describe("ports", () => {
 
     expect([routes.length, output]).toEqual([count, expect.stringMatching(text)]);
   });
+
+  it.each([
+    ["", true],
+    ["--public", false],
+  ])(
+    "80 and 443 of an unknown program get the advice on certificates with %j: %s",
+    async (flags, isAdvised) => {
+      const { output } = await create(written("stats: {image: a, ports: [80:80, 443:443]}"), flags);
+
+      expect(output.includes("If stats orders its own certificate, it gets none until")).toBe(isAdvised);
+    },
+  );
+
+  it.each([
+    ["nginx", "log_format short 'client_ip=$remote_addr; allow 10.0.0.1'\n  'src :$status';", 1],
+    ["nginx", "map $remote_addr $client_ip { default a; }", 1],
+    ["nginx", "log_format a '$status'; allow 10.0.0.0/8;", 0],
+    ["caddy", ":80 {\n  header_up X-Real-IP {client_ip}\n  request>remote_ip delete\n}", 1],
+    ["caddy", ":80 {\n  @inside client_ip private_ranges\n}", 0],
+  ])(
+    "of %s with %j give %i routes, as only a rule needs the visitor's address",
+    async (image, conf, count) => {
+      const folder = writeProject({
+        "compose.yaml": `services: {web: {image: ${image}, ports: [80:80], volumes: [./conf:/etc/${image}/site.conf:ro]}}`,
+        conf,
+      });
+
+      expect((await create(folder, "--domain a.example.com")).routes).toHaveLength(count);
+    },
+  );
 
   it("stay private, like the routes, if Let's Encrypt must reach the router", async () => {
     const folder =
@@ -182,6 +212,43 @@ describe("the page", () => {
 
     expect(routes).toEqual(["blog-results:80"]);
     expect(output).toContain("the services are web, results, voice");
+  });
+
+  const LOGS = "logs: {image: a, ports: [127.0.0.1:5140:5140/udp, 127.0.0.1:5140:5140, 127.0.0.1:9000:9000]}";
+
+  it.each([
+    [LOGS, "", "logs:9000"],
+    ["web: {image: a, ports: [127.0.0.1:8080:80]}", "", "web:80"],
+    ["web: {image: a, ports: [192.168.0.5:80:80]}", "--public", "web:80"],
+    [
+      "logstash: {image: logstash, ports: [50000:50000, 9600:9600]}, kibana: {image: kibana, ports: [5601:5601]}",
+      "--public",
+      "kibana:5601",
+    ],
+    ["ui: {image: adminer, ports: [8080:8080]}", "--public", "ui:8080"],
+    ["game: {image: a, ports: [7777:7777, 7777:7777/udp]}", "", "game:7777"],
+    ["a: {image: a, ports: [4001:4001]}, b: {image: a, ports: [4002:4002]}", "", "a:4001"],
+  ])("is not guessed for %s %s, but left to --page %s", async (services, flags, page) => {
+    const folder = written(services);
+
+    expect(await create(folder, flags)).toMatchObject({
+      routes: [],
+      output: expect.stringContaining(`create the project with --page ${page}`),
+    });
+    await expect(create(folder, `--domain a.example.com ${flags}`)).rejects.toThrow(`--page ${page}`);
+    expect((await create(folder, `--page ${page} ${flags}`)).routes).toEqual([`blog-${page}`]);
+  });
+
+  it.each([
+    ["", []],
+    ["logs:9000", ["blog-logs:9000"]],
+  ])("on localhost is asked for, and the answer %j gives %j", async (answer, routes) => {
+    const ask = jest.fn(async () => answer);
+
+    expect((await create(written(LOGS), "", ask)).routes).toEqual(routes);
+    expect(ask).toHaveBeenCalledWith(
+      expect.stringMatching(/logs:9000 \(private in the file\).*\[decide later\]/),
+    );
   });
 
   it.each(["api: {image: a, ports: [8080:80]}", "pma: {image: phpmyadmin, ports: [80:80]}"])(

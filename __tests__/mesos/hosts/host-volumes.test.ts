@@ -256,7 +256,7 @@ describe("a volume on a host of your own", () => {
         { volumes: [{ ...data, subPath }] },
         "'volumes.subPath' must be a folder like",
       ]),
-      [{ volumes: [{ ...data, path: "/dev/shm" }] }, `'volumes.path' must not contain "/dev" or be in it`],
+      [{ volumes: [{ ...data, path: "/dev/pts" }] }, `'volumes.path' must not contain "/dev" or be in it`],
       [{ volumes: [{ ...data, path: "/a/../etc" }] }, "'volumes.path' must be a folder like"],
       [{ volumes: [{ ...data, path: "data" }] }, "'volumes.path' must be a folder like"],
       [{ volumes: Array.from({ length: 33 }, () => data) }, "'volumes' must be at most 32, got 33"],

@@ -72,7 +72,7 @@ function runs({ services }: Inspection): string[] {
   return rows.length === 0 ? [] : textTable(["NAME", "AS", "MEMORY", "IMAGE"], rows);
 }
 
-function openPorts({ ports, web, findings }: Inspection): string[] {
+function openPorts({ ports, web, otherPages, findings }: Inspection): string[] {
   // A refusal may be about a login, which the proposed route would lack.
   if (findings.refused.length > 0) return [];
   const { open, ownProxy } = ports;
@@ -80,6 +80,14 @@ function openPorts({ ports, web, findings }: Inspection): string[] {
     ...(web
       ? [
           `the web page, with this in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`,
+        ]
+      : []),
+    ...(web === undefined && otherPages.length > 0
+      ? [
+          `the web page, if you give it a route; it may be ${otherPages
+            .slice(0, 3)
+            .map(({ service, port }) => `${service}:${port}`)
+            .join(" or ")}`,
         ]
       : []),
     ...portLines(open).map((line) => `${line}, with portCidrs`),

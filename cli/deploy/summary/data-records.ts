@@ -1,7 +1,9 @@
 /** The records of data in a plan, which `lib/mesos/workloads/image-volumes/data-record.ts` declares. */
 import {
   knownServices,
+  mountMoves,
   mountsOf,
+  moveText,
   nameOf,
   overlaps,
   recordedServices,
@@ -38,6 +40,19 @@ export function dataRecordsOf(changes: readonly Change[]): DataRecords[] {
 export function databaseWarnings(changes: readonly Change[]): string[] {
   return dataRecordsOf(changes).flatMap(({ before, after, known }) =>
     versionWarnings(versionChanges(before, after, known)),
+  );
+}
+
+/** The folders that a service gets at another path. */
+export function movedFolders(changes: readonly Change[]): Summary["data"] {
+  return dataRecordsOf(changes).flatMap(({ cluster, before, after }) =>
+    mountMoves(before, after).map((move) => ({
+      name: nameOf(move.is),
+      cluster,
+      action: "keep",
+      detail: moveText(move),
+      addresses: [],
+    })),
   );
 }
 

@@ -7,7 +7,7 @@ import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
-import { abandonedFolders, databaseWarnings } from "./data-records";
+import { abandonedFolders, databaseWarnings, movedFolders } from "./data-records";
 import type { Answers } from "./declarations";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
@@ -73,7 +73,12 @@ export function summarize(
     access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
     images: imageItems(changes, knownImages, promoted),
     uploads,
-    data: [...storedData(changes, volumes), ...abandonedFolders(whole), ...containerData(services, machines)],
+    data: [
+      ...storedData(changes, volumes),
+      ...movedFolders(whole),
+      ...abandonedFolders(whole),
+      ...containerData(services, machines),
+    ],
   };
   const openings = openingLines(changes, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));

@@ -6,6 +6,9 @@ import {
   knownServices,
   lossText,
   memoryFile,
+  mountMoves,
+  moveText,
+  nameOf,
   RECORD_KEY,
   recordedServices,
   recordText,
@@ -51,7 +54,8 @@ function check(input: Input, { services, known }: Awaited<ReturnType<typeof depl
   ];
   refuseVersions(versions);
   if (losses.length > 0) throw new Error(lossText(losses));
-  return versionWarnings(versions);
+  const moves = mountMoves(services, declared).map((move) => `${nameOf(move.is)} ${moveText(move)}`);
+  return [...versionWarnings(versions), ...moves];
 }
 
 /** The record of a large stack would not fit into the environment of a step. */

@@ -42,8 +42,8 @@ function dataMounts({ service, mounts }: PlannedService, volume: string): DataMo
   const ofFile = mounts
     .filter(({ kind }) => kind === ComposeMount.VOLUME)
     .map((mount): DataMount => {
-      const { path, source: folder, key, isReadOnly } = mount;
-      return { path, kind: kindOf(mount), volume, folder, key, isReadOnly };
+      const { path, source: folder, key, usualKey, isReadOnly } = mount;
+      return { path, kind: kindOf(mount), volume, folder, key, usualKey, isReadOnly };
     });
   return [...ofFile, ...programMounts(service.options.volumes)];
 }

@@ -6,6 +6,7 @@ import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { find, own, plain } from "../reading/tree";
+import { withWindowsCause } from "../reading/windows-paths";
 import type { ServiceSecrets } from "./secrets";
 import type { ComposeService } from "./service";
 import { statsOf } from "../../private/file-kind";
@@ -24,6 +25,9 @@ export interface PlannedFile {
 /** The default for all but configs from files, which keep their modes. */
 const MODE = 0o444;
 
+/** Compose mounts a file as it is, and applies these only to a content that it writes itself. */
+const OPTIONS = ["uid", "gid", "mode"] as const;
+
 /** The files for the secrets and configs of a service. Those that the user replaces are left out. */
 export function grantedFiles(
   service: ComposeService,
@@ -36,7 +40,16 @@ export function grantedFiles(
       if (own(service.options.files, path) !== undefined) return [];
       const content = service.attempt([kind, index], () => contentOf(kind, grant.source, secrets, project));
       if (content === undefined) return [];
-      return [{ path, content, options: optionsOf("source" in content ? grant : { mode: MODE, ...grant }) }];
+      const isFile = ["content", "environment"].every((key) => !find(project.tree, kind, grant.source, key));
+      const ignored = isFile ? OPTIONS.filter((key) => grant[key] !== undefined) : [];
+      for (const key of ignored)
+        service.report(
+          "no effect",
+          [kind, index, key],
+          "Compose ignores it for a file too; for another mode or owner, give the service the property files",
+        );
+      const options = optionsOf({ ...(!("source" in content) && { mode: MODE }), ...(!isFile && grant) });
+      return [{ path, content, options }];
     }),
   );
 }
@@ -68,8 +81,10 @@ function contentOf(
   if (file === undefined && find(declared, "external")?.value) return undefined;
   if (file === undefined) throw new Unreadable("has no content; give it file or environment", declared.at);
   const stats = statsOf(file);
-  if (stats === undefined)
-    throw new Unreadable(`there is no file ${JSON.stringify(file)}; create it`, declared.at);
+  if (stats === undefined) {
+    const text = `there is no file ${JSON.stringify(file)}; create it`;
+    throw new Unreadable(withWindowsCause(text, [kind, name], declared), declared.at);
+  }
   if (kind === "configs") return { source: file };
   if (!stats.isFile() || stats.size > LARGEST_FILE_KIB * 1024)
     throw new Unreadable(
@@ -79,7 +94,7 @@ function contentOf(
   return { secret: readBytes(file) };
 }
 
-function optionsOf({ uid, gid, mode }: Grant): TaskFileOptions {
+function optionsOf({ uid, gid, mode }: Partial<Grant>): TaskFileOptions {
   return {
     owner: uid === undefined && gid === undefined ? undefined : `${uid ?? 0}:${gid ?? 0}`,
     mode: mode?.toString(8).padStart(4, "0"),

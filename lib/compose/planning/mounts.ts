@@ -12,8 +12,10 @@ import { isWithin, type ServiceBind, type Verdict } from "./bind-mounts";
 import { judgeBinds, type Surroundings } from "./bind-verdicts";
 import { BuiltFiles } from "./built-files";
 import { choiceLine } from "./kept-binds";
+import { mountObstacle } from "./mount-paths";
 import { mebibytes } from "./resources";
 import type { ComposeService } from "./service";
+import { type VolumeFolder, volumeFolders } from "./volume-folders";
 import { own } from "../reading/tree";
 import { statsOf } from "../../private/file-kind";
 
@@ -26,6 +28,8 @@ export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "uncon
   readonly source: string;
   /** Of a volume, the folder that it would have without `dataFolders`. */
   readonly key?: string;
+  /** The `key` that it would have without the other volumes of its file, if that is another. */
+  readonly usualKey?: string;
   readonly isReadOnly: boolean;
 }
 
@@ -35,13 +39,22 @@ export class ServiceMounts {
   private readonly verdicts: Map<ServiceBind, Verdict>;
   private readonly planned = new Map<ComposeService, PlannedMount[]>();
 
-  /** @param folder of the first Compose file */
+  private readonly folders: ReadonlyMap<string, VolumeFolder>;
+
+  /**
+   * @param folder of the first Compose file
+   * @param name of the Compose project
+   */
   constructor(
     private readonly services: readonly ComposeService[],
     private readonly project: Project,
     private readonly folder: string,
+    name: string,
     private readonly around: Surroundings,
   ) {
+    const used = services.flatMap(({ keys }) => keys.volumes ?? []).filter(({ type }) => type === "volume");
+    const undeclared = Object.fromEntries(used.flatMap(({ source }) => (source ? [[source, {}]] : [])));
+    this.folders = volumeFolders({ ...undeclared, ...project.volumes }, name);
     for (const service of services) {
       for (const mount of service.keys.volumes ?? []) {
         const { type, source, target, read_only: isReadOnly = false } = mount;
@@ -109,10 +122,14 @@ export class ServiceMounts {
   private plan(service: ComposeService, mount: Mount, index: number): PlannedMount | undefined {
     const { type, target: path, read_only: isReadOnly = false } = mount;
     const report: Report = (level, text, topic) => service.report(level, ["volumes", index], text, topic);
-    if (choiceOf(service, path) === ComposeMount.NONE || type === "tmpfs") return undefined;
-    if (type === "volume") return this.volume(service, mount, report);
+    if (choiceOf(service, path) === ComposeMount.NONE) return undefined;
     const bind = this.binds.get(mount);
     const verdict = bind && this.verdicts.get(bind);
+    // A bind of the host has its own advice.
+    const obstacle = verdict?.kind === ComposeMount.NONE ? undefined : mountObstacle(path);
+    if (obstacle !== undefined) report("refused", obstacle, "mount");
+    if (obstacle !== undefined || type === "tmpfs") return undefined;
+    if (type === "volume") return this.volume(service, mount, report);
     if (bind === undefined || verdict === undefined) {
       report("refused", "must be a volume, a tmpfs, or a bind with a source; use one of them");
       return undefined;
@@ -127,9 +144,11 @@ export class ServiceMounts {
   private volume(service: ComposeService, mount: Mount, report: Report): PlannedMount | undefined {
     const { source: name, target: path, read_only: isReadOnly = false, volume } = mount;
     const follows = !name && !volume?.nocopy && this.liesInCode(service, path);
-    const source = name ? this.named(name, mount, report) : anonymous(service, path, follows, report);
-    if (source === undefined) return undefined;
-    const planned = { kind: ComposeMount.VOLUME, path, source, isReadOnly };
+    const place = name
+      ? this.named(name, mount, report)
+      : { source: anonymous(service, path, follows, report) };
+    if (place === undefined) return undefined;
+    const planned = { kind: ComposeMount.VOLUME, path, ...place, isReadOnly };
     const traits: MountTraits = {
       ...(volume?.nocopy ? { fill: "never" } : follows && { fill: "follow" }),
       ...(name && this.mustExist(name) && { must_exist: true }),
@@ -160,7 +179,11 @@ export class ServiceMounts {
     );
   }
 
-  private named(name: string, { volume }: Mount, report: Report): string | undefined {
+  private named(
+    name: string,
+    { volume }: Mount,
+    report: Report,
+  ): Pick<PlannedMount, "source" | "usualKey"> | undefined {
     let declared = own(this.project.volumes, name);
     // Docker refuses it. Keeping it is harmless, unless a folder was meant.
     if (declared === undefined && statsOf(posix.join(this.folder, name)) === undefined) {
@@ -170,14 +193,17 @@ export class ServiceMounts {
       );
       declared = {};
     }
-    if (declared !== undefined && (declared.driver ?? "local") === "local")
-      return posix
-        .join(
-          "volumes",
-          (declared.name || name).replace(/[/\\]|^\./g, "_"),
-          posix.join("/", volume?.subpath ?? ""),
-        )
-        .replace(/\/$/, "");
+    if (declared !== undefined && (declared.driver ?? "local") === "local") {
+      const { folder, usual } = this.folders.get(name) as VolumeFolder;
+      const keyOf = (one: string) =>
+        posix.join("volumes", one, posix.join("/", volume?.subpath ?? "")).replace(/\/$/, "");
+      if (usual === undefined) return { source: keyOf(folder) };
+      report(
+        "decided",
+        `the volume ${name} is in volumes/${folder}, because volumes share a folder only if Docker gives them the same name`,
+      );
+      return { source: keyOf(folder), usualKey: keyOf(usual) };
+    }
     const text = declared
       ? `the volume ${name} needs a driver of Docker; remove its driver`
       : `the file does not declare the volume ${name}; add it under volumes: at the top, or write ./${name} for a folder`;
@@ -226,7 +252,10 @@ function anonymous(service: ComposeService, path: string, follows: boolean, repo
 export function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
   const { tmpfs = [], volumes = [] } = service.keys;
   const short = tmpfs.map((entry, index): TmpfsWithFlags => {
-    const [path = "", text = ""] = entry.split(":");
+    const [written = "", text = ""] = entry.split(":");
+    const path = written.replace(/(?<=.)\/$/, "");
+    const obstacle = mountObstacle(path);
+    if (obstacle !== undefined) service.refuse(["tmpfs", index], obstacle);
     const { size, mode, ...others } = Object.fromEntries(
       text.split(",").map((option) => `${option}=`.split("=")),
     );
@@ -243,14 +272,16 @@ export function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
       );
     // Without an owner, only these permissions let that user in.
     return {
-      path: path.replace(/(?<=.)\/$/, ""),
+      path,
       sizeMiB: mebibytes(parseBytes(size ?? "")),
       mode: unused.includes("uid") ? undefined : mode,
       ...(hasOwner && owner !== "0:0" && { owner }),
       ...(flags.length > 0 && { [TMPFS_FLAGS]: flags }),
     };
   });
-  const long = volumes.filter(({ type }) => type === "tmpfs");
+  const long = volumes.filter(
+    ({ type, target }) => type === "tmpfs" && own(service.options.mounts, target) !== ComposeMount.NONE,
+  );
   return [
     ...short,
     ...long.map(({ target, tmpfs: options, read_only }) => ({
@@ -259,7 +290,7 @@ export function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
       mode: options?.mode?.toString(8),
       ...(read_only && { [TMPFS_FLAGS]: ["ro" as const] }),
     })),
-  ];
+  ].filter(({ path }) => mountObstacle(path) === undefined);
 }
 
 /** The mounts that a service gets by `volumes_from`, given those of each other service. */

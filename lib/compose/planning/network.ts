@@ -42,7 +42,10 @@ function extraHostsOf(service: ComposeService): Record<string, string> | undefin
     else service.refuse(["extra_hosts", index], `must give ${name} an IP address`);
     return [];
   });
-  return hosts.length > 0 ? Object.fromEntries(hosts) : undefined;
+  const addresses = new Map<string, string>();
+  for (const [name, address] of hosts)
+    addresses.set(name, addresses.has(name) ? `${addresses.get(name)},${address}` : address);
+  return hosts.length > 0 ? Object.fromEntries(addresses) : undefined;
 }
 
 /** The TCP ports at which a service says that it listens. */

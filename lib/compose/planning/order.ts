@@ -3,7 +3,7 @@ import { startsAfter, type TaskLink } from "../../mesos/workloads/task-propertie
 import { find, own, plain, type Path } from "../reading/tree";
 import { listeningPorts, sharesNetwork } from "./network";
 import type { ComposeService, Properties } from "./service";
-import { type Need, needsOf } from "../reading/needs";
+import { dependenciesOf, type Need, needsOf } from "../reading/needs";
 
 /** With `restart: on-failure` and no number, Docker tries forever. */
 const TRIES_ON_FAILURE = 5;
@@ -50,7 +50,8 @@ export class ServiceOrder {
         ["depends_on"],
         "services wait for each other in a circle; remove one of these dependencies",
       );
-    const followed = [...tasks, ...jobs].filter(({ name }) => own(service.keys.depends_on, name)?.restart);
+    const dependencies = dependenciesOf(service.keys);
+    const followed = [...tasks, ...jobs].filter(({ name }) => own(dependencies, name)?.restart);
     return {
       links: [...links, ...(service.options.links ?? [])],
       startAfterTasks: tasks.map(({ taskName }) => taskName),

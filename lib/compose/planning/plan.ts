@@ -81,7 +81,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const composeName = read.lookup(NAME_VARIABLE);
   const images = new ServiceImages(services, options.project, composeFilesOf(read), composeName);
   const uses = imageUses(services, images, options.catalog);
-  const mounts = new ServiceMounts(services, project, read.folder, {
+  const mounts = new ServiceMounts(services, project, read.folder, composeName ?? "", {
     ...options,
     buildOf: (one) => images.builderOf(one)?.keys.build,
   });
@@ -97,13 +97,18 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS);
     reportNetwork(service, project);
+    const tmpfs = tmpfsOf(service);
     const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
-      tmpfs: tmpfsOf(service),
+      tmpfs,
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
+      // As in Docker, a mount there takes the place of `shm_size`.
+      ...([...tmpfs, ...mounts.of(service)].some(({ path }) => path === "/dev/shm") && {
+        sharedMemoryMiB: undefined,
+      }),
       ...namesOf(service, services),
       ...order.waitsOf(service),
       ...restartsOf(service, isJob),

@@ -1,10 +1,12 @@
 import type { WithContainer } from "../../mesos/workloads/task-properties/task-rules";
 import type { MesosJobProps } from "../../mesos/workloads/jobs/mesos-job-props";
 import type { MesosTaskProps } from "../../mesos/workloads/task-properties/mesos-task-props";
+import type { DifferenceId } from "../differences";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings, Level, Topic } from "../reading/findings";
 import type { Service } from "../reading/model";
 import { find, own, type Path, plain, type Tree } from "../reading/tree";
+import { withWindowsCause } from "../reading/windows-paths";
 
 /** Some properties of a task or a job. */
 export type Properties = Partial<MesosTaskProps & MesosJobProps> & WithContainer;
@@ -52,7 +54,9 @@ export class ComposeService {
   public report(level: Level, path: Path, text: string, topic?: Topic): void {
     const parts = path.map((_, index) => find(this.tree, ...path.slice(0, index + 1)));
     const { at } = parts.filter((part) => part !== undefined).pop() ?? this.tree;
-    this.findings.add(level, at, ["services", this.name, ...path], text, topic);
+    const whole = ["services", this.name, ...path];
+    const worded = level === "refused" ? withWindowsCause(text, whole, parts.at(-1)) : text;
+    this.findings.add(level, at, whole, worded, topic);
   }
 
   /** Whether one of its keys has been refused, and may be missing for that reason. */
@@ -63,10 +67,17 @@ export class ComposeService {
     );
   }
 
+  /** Whether the reading of one of its keys has met this difference from Compose. */
+  public isReadWith(difference: DifferenceId): boolean {
+    return this.findings.differences.some(
+      ({ id, path }) => id === difference && path[0] === "services" && path[1] === this.name,
+    );
+  }
+
   /** Runs a step for one of its keys. If that finds something unreadable, the key is refused. */
   public attempt<Result>(path: Path, step: () => Result): Result | undefined {
     return this.findings.attempt(
-      (find(this.tree, ...path) ?? this.tree).at,
+      find(this.tree, ...path) ?? this.tree.at,
       ["services", this.name, ...path],
       step,
     );

@@ -30,7 +30,7 @@ export function reportPorts(
     if (planned.service.options.routes?.length)
       warnOfRouter(planned, isPublic(planned, routers?.options?.cidrs));
     if (ownProxy?.service === planned.service.name && ownProxy.needsChallenge)
-      warnOfCertificates(planned, cidrs);
+      warnOfCertificates(planned, cidrs, ownProxy.isGuess);
   }
 }
 
@@ -65,9 +65,11 @@ export function warnOfRouter({ service, proxy }: ServiceWithPorts, isOpen = fals
 function warnOfCertificates(
   { service, proxy, mounts, imageVolumes }: ServiceWithPorts,
   cidrs: readonly string[],
+  isGuess = false,
 ): void {
-  if (!mayAdmitAll(cidrs)) service.report("warning", ["ports"], CHALLENGE_ADVICE, "challenge");
-  if (proxy?.program !== "caddy") return;
+  const advice = `${isGuess ? "if it orders its own certificate, " : ""}${CHALLENGE_ADVICE}`;
+  if (!mayAdmitAll(cidrs)) service.report("warning", ["ports"], advice, "challenge");
+  if (proxy?.program !== "caddy" || isGuess) return;
   const folder = `${service.keys.environment?.XDG_DATA_HOME ?? "/data"}/caddy/`;
   const kept = [...mounts, ...knownMounts(imageVolumes), ...(service.options.volumes ?? [])];
   if (!kept.some(({ path }) => folder.startsWith(`${path}/`)))

@@ -24,6 +24,8 @@ export interface ProxySettings {
   readonly admitsRouter: boolean;
   /** Whether it orders certificates for which the authority must connect to it. */
   readonly needsChallenge: boolean;
+  /** Whether none of its settings are known, because they are only in its image. */
+  readonly isUnread: boolean;
 }
 
 /** The folders with the settings of each program. */
@@ -41,6 +43,18 @@ const ADDRESS_RULE =
   /\b(?:remote_ip|client_ip|limit_(?:req|conn)_zone|require ip|ip(?:allow|white)list)\b|\b(?:allow|deny|src)[ \t]{1,20}[\da-f]{0,4}[.:]/i;
 const PRIVATE_RULE =
   /\b(?:allow|src|remote_ip|client_ip|require ip)\b[^\n;]{0,200}[ \t](?:private_ranges|10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.)/i;
+/** Settings that only write an address into a log or a header: statements of nginx, lines of the others, and the fields of Caddy's log filter. */
+const OUTPUT = new RegExp(
+  [
+    String.raw`\b(?:log_format|add_header|proxy_set_header)\s(?:"[^"]{0,2000}"|'[^']{0,2000}'|[^;"']){0,2000};`,
+    String.raw`^[ \t]{0,40}(?:(?:error-?)?log-?format(?:-sd)?|customlog|log_append|header_(?:up|down)|(?:request_?)?header)[ \t](?![^\n]{0,500}\b(?:if|unless)\b).*`,
+    String.raw`\brequest>\w+`,
+  ].join("|"),
+  "gim",
+);
+/** In the other programs, these are only names that a user has chosen, as for a variable. */
+const MATCHER_NAME = /\b(?:remote|client)_ip\b/gi;
+const MATCHES_BY_NAME = ["caddy", "openresty"];
 const READS_HEADER = /\b(?:real_ip_header|trusted_proxies|remoteipheader|set-src)\b/i;
 const CADDY_WITHOUT_CHALLENGE =
   /\b(?:local_certs|acme_dns|internal-certs|auto_https (?:off|disable_certs)|tls (?:internal|\/))|^[ \t]{0,20}dns /m;
@@ -55,18 +69,23 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
   const command = ["entrypoint", "command"].map((key) => writtenText(find(service.tree, key))).join(" ");
   const text = filesOf(service, project, program, command).replace(/(^|\s)#.*/g, "$1");
   const all = `${command}\n${text}`;
+  const rules = (MATCHES_BY_NAME.includes(program) ? all : all.replace(MATCHER_NAME, "name")).replace(
+    OUTPUT,
+    "",
+  );
   const sites = program === "caddy" ? caddySites(text, command) : nginxSites(text);
   const mayBePublic = ({ host, isHttps }: ProxySite) =>
     isHttps && (host.includes("$") || (HOST.test(host) && hasPublicName({ host })));
   return {
     program,
     sites: sites.filter(({ host }) => HOST.test(host) && !host.endsWith(".localhost")).slice(0, MOST_SITES),
-    hasAddressRules: ADDRESS_RULE.test(all),
-    admitsRouter: PRIVATE_RULE.test(all) && !READS_HEADER.test(all),
+    hasAddressRules: ADDRESS_RULE.test(rules),
+    admitsRouter: PRIVATE_RULE.test(rules) && !READS_HEADER.test(rules),
+    isUnread: text.trim() === "" && sites.length === 0,
     needsChallenge:
       program === "caddy"
         ? sites.some(mayBePublic) && !CADDY_WITHOUT_CHALLENGE.test(all)
-        : /acme-challenge|(?:http|tls)challenge/i.test(all) ||
+        : /acme-challenge|(?:http|tls)challenge|\bacme_issuer\b|\bMDomain\b/i.test(all) ||
           ORDERS_CERTIFICATES.test(service.keys.image ?? ""),
   };
 }

@@ -14,6 +14,8 @@ export interface OwnProxy {
   readonly urls: readonly string[];
   /** Whether a certificate authority must connect to it. */
   readonly needsChallenge: boolean;
+  /** Whether that is only likely, because it has port 443 and its settings are not known. */
+  readonly isGuess?: boolean;
 }
 
 /** The effect of `portCidrs` on a file. */
@@ -44,8 +46,9 @@ export function ownProxyOf(services: readonly ServiceWithPorts[]): OwnProxy | un
   const plain = at(80);
   const found = at(443) ?? (plain ? [plain] : services).find(needsVisitors);
   if (found === undefined || services.some(hasRoutes)) return undefined;
-  const { sites = [], needsChallenge = false } = found.proxy ?? {};
+  const { sites = [], needsChallenge = false, isUnread = true } = found.proxy ?? {};
   const ports = openTcp(found);
+  const isGuess = !needsChallenge && isUnread && ports.some(({ port }) => port === 443);
   const secure = new Set(sites.filter(({ isHttps }) => isHttps).map(({ host }) => host));
   const urls = sites.flatMap(({ host }) => {
     const [url, usual] = secure.has(host) ? [`https://${host}`, 443] : [`http://${host}`, 80];
@@ -55,7 +58,8 @@ export function ownProxyOf(services: readonly ServiceWithPorts[]): OwnProxy | un
   return {
     service: found.service.name,
     urls: [...new Set(urls)],
-    needsChallenge: needsChallenge && ports.some(isWebPort),
+    needsChallenge: isGuess || (needsChallenge && ports.some(isWebPort)),
+    ...(isGuess && { isGuess }),
   };
 }
 

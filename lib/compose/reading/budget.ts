@@ -10,6 +10,9 @@ export const LARGEST_FILE_KIB = 256;
 /** Most services of an application, and of each of its files. */
 export const MOST_SERVICES = 200;
 
+/** Compose reads it as an empty file, so it serves as the default in `${EXTRA_ENV:-/dev/null}`. */
+export const NO_FILE = "/dev/null";
+
 /** For all files of an application, with aliases, variables and ranges written out. */
 const MOST = { files: 300, values: 200_000, characters: 8_000_000 };
 
@@ -39,6 +42,7 @@ export class Budget {
   public read(file: string): string {
     const [name, at] = [JSON.stringify(file), { file, line: 0 }];
     this.spend(at, "files", 1);
+    if (file === NO_FILE) return "";
     const stats = statsOf(file);
     if (stats === undefined) throw new Unreadable(`there is no file ${name}; create it, or correct the path`);
     if (!stats.isFile()) throw new Unreadable(`${name} must be a file, got a folder or a device`);

@@ -69,6 +69,12 @@ function hiddenIn({ hidden }: Findings, variables: Map<string, Tree>): Map<strin
   return variables;
 }
 
+/** `\0101` is an octal `A`. Compose drops the first 0 of one that is incomplete or too large. */
+function unescaped(whole: string, code: string): string {
+  if (code.length > 1) return String.fromCharCode(parseInt(code, 8));
+  return code === "0" ? "\\" : (ESCAPES[code] ?? whole);
+}
+
 function valueOf(
   name: string,
   [, double, single, bare = ""]: readonly (string | undefined)[],
@@ -78,8 +84,7 @@ function valueOf(
   if (single !== undefined) return single.replace(/\\[^]/g, (pair) => (pair === "\\'" ? "'" : pair));
   if (/^["']/.test(bare)) throw new Unreadable("a quote is never closed", at);
   const source =
-    double?.replace(/\\([^])/g, (pair, letter: string) => ESCAPES[letter] ?? pair) ??
-    (bare.split(" #")[0] as string).trimEnd();
+    double?.replace(/\\(0[0-3][0-7]{2}|[^])/g, unescaped) ?? (bare.split(" #")[0] as string).trimEnd();
   const template = new Template(source, at, reading, name);
   const { text } = template.whole();
   for (const [unset, shown] of template.unset) reading.findings.variables.unsetInFiles.set(shown, unset);

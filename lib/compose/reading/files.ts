@@ -1,16 +1,14 @@
-/** Reads Compose files into one tree: variables, long forms, `include`, `extends` and overrides. */
+/** Reads Compose files into one tree: variables, long forms, `include`, `extends` and overrides, in the order in which Compose applies them. */
 import { dirname, join } from "node:path";
-import { MOST_SERVICES } from "./budget";
+import { MOST_SERVICES, NO_FILE } from "./budget";
 import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
 import { Fatal, Findings, Unreadable } from "./findings";
 import { withKeptFolders } from "./kept-folders";
 import {
   allIn,
-  derived,
   entriesOf,
   find,
-  isList,
   isMapping,
   mapMembers,
   mapServices,
@@ -19,7 +17,9 @@ import {
   type Tree,
   withMember,
 } from "./tree";
-import { merged } from "./merge";
+import { merged, noteReturns } from "./merge";
+import { afterResets, type Reset, withoutTags } from "./resets";
+import { afterDocument, afterLastFile, noteIncomplete, withoutSpellings } from "./defaults";
 import { NAME_VARIABLE, withName } from "./project-name";
 import { SERVICE } from "./service-keys";
 import { interpolated, type Reading } from "./variables";
@@ -45,23 +45,43 @@ export function readFiles(
   reading: FileReading,
   including: readonly string[] = [],
 ): Tree {
+  const { findings } = reading;
   let whole: Tree = { at: { file: files[0] ?? reading.folder, line: 0 }, value: new Map() };
   for (const file of files) {
     if (including.includes(file))
       throw new Unreadable(`${JSON.stringify(file)} includes itself; remove the circle`);
     for (const document of readDocuments(file, reading)) {
-      const included = withIncluded(document, reading, [...including, file]);
-      whole = merged(FILE, whole, withExtended(included, reading)) ?? whole;
+      const tree = withIncluded(document, reading, [...including, file]);
+      const earlier = afterResets(whole, [], document.resets, findings);
+      whole = afterDocument(merged(FILE, earlier, withExtended({ ...document, tree }, reading)));
+      noteIncomplete(whole, findings);
     }
   }
-  return whole;
+  noteReturns(whole, findings);
+  // As in Compose, only the list form of `environment` sees the `.env` of an included file.
+  return mapServices(afterLastFile(whole, reading.folder), (service) =>
+    find(service, "environment")?.isListed
+      ? mapMembers(service, "environment", (tree, variable) => completed(tree, variable, reading))
+      : service,
+  );
+}
+
+/** A document in its long form, and the places of its tags. */
+interface Document {
+  readonly tree: Tree;
+  readonly resets: readonly Reset[];
+}
+
+/** The file of variables that the chosen environment reads in place of this one. */
+export function ownFileOf(file: string, { environment }: Reading): string {
+  return file === NO_FILE ? file : (environment?.ownFile(file) ?? file);
 }
 
 /** A reading that also knows the variables of these files, unless they are set already. Later files win. */
 export function withEnvFiles(reading: FileReading, files: readonly string[] | undefined): FileReading {
   const values = new Map<string, string>();
   const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
-  const ownFile = (file: string) => reading.environment?.ownFile(file) ?? file;
+  const ownFile = (file: string) => ownFileOf(file, reading);
   // If only production has the file, the defaults in the Compose file must not take its place in silence.
   const standard = [join(reading.folder, ".env")].filter((file) =>
     [file, ownFile(file)].some((one) => statsOf(one)?.isFile()),
@@ -85,7 +105,7 @@ export function parseFile(file: string, { budget }: FileReading): Tree[] {
 }
 
 /** The documents of one file, in their long form. */
-function readDocuments(file: string, reading: FileReading): Tree[] {
+function readDocuments(file: string, reading: FileReading): Document[] {
   const documents = reading.parsed?.get(file) ?? parseFile(file, reading);
   reading.parsed?.delete(file);
   return documents.map((document) => {
@@ -101,7 +121,8 @@ function readDocuments(file: string, reading: FileReading): Tree[] {
     if (count > MOST_SERVICES)
       throw new Fatal(`a file must have at most ${MOST_SERVICES} services, got ${count}`, at);
     const used = { at, value: new Map([...value].filter(([key]) => !key.startsWith("x-"))) };
-    return withPassedValues(longForm(used, reading), used, reading);
+    const { tree, resets } = withoutTags(used, reading.findings);
+    return { tree: withPassedValues(longForm(tree, reading), reading), resets };
   });
 }
 
@@ -114,24 +135,14 @@ function longForm(document: Tree, reading: FileReading): Tree {
   return withKeptFolders(read(reading), read({ ...stored, findings: new Findings() }), reading.findings);
 }
 
-/**
- * Looks up the variables that a document passes on by their names, while the `.env` of an included file is still known. A secret or a
- * config gets the member `value`. As in Compose, only the list form of `environment` sees that `.env`.
- *
- * @param written the document before it got its long form
- */
-function withPassedValues(document: Tree, written: Tree, reading: FileReading): Tree {
+/** Gives each secret or config from a variable the member `value`, while the `.env` of an included file is still known. */
+function withPassedValues(document: Tree, reading: FileReading): Tree {
   const withValue = (content: Tree): Tree => {
     const { value: name, variables } = find(content, "environment") ?? {};
     if (typeof name !== "string") return content;
     return withMember(content, "value", completed({ at: content.at, value: null, variables }, name, reading));
   };
-  const whole = mapMembers(mapMembers(document, "secrets", withValue), "configs", withValue);
-  return mapServices(whole, (service, name) =>
-    isList(find(written, "services", name, "environment")?.value)
-      ? mapMembers(service, "environment", (tree, variable) => completed(tree, variable, reading))
-      : service,
-  );
+  return mapMembers(mapMembers(document, "secrets", withValue), "configs", withValue);
 }
 
 /** Gives a variable without a value that of `.env` or the shell. */
@@ -142,23 +153,50 @@ export function completed(tree: Tree, name: string, { lookup, findings }: Readin
   const isWritten = !tree.variables?.length;
   if (isWritten) findings.variables.add(name, value, true);
   if (value === undefined) return isWritten ? { ...tree, unset: [name] } : tree;
-  return { at: tree.at, tag: tree.tag, value, variables: [name] };
+  return { at: tree.at, value, variables: [name] };
 }
 
-function withIncluded(document: Tree, reading: FileReading, including: readonly string[]): Tree {
-  let whole: Tree | undefined;
-  entriesOf(find(document, "include")).forEach((entry, index) => {
+/** The document wins over all that it includes, and an earlier entry of `include` over a later one. */
+function withIncluded({ tree, resets }: Document, reading: FileReading, including: readonly string[]): Tree {
+  const { findings } = reading;
+  let whole = withMember(tree, "include", undefined);
+  entriesOf(find(tree, "include")).forEach((entry, index) => {
     const { path = [], env_file, project_directory } = plain(entry) as Include;
     const folder = project_directory ?? dirname(path[0] ?? "");
-    const files = env_file?.filter((file) => file !== "/dev/null");
-    const part = reading.findings.attempt(entry.at, ["include", index], () =>
-      readFiles(path, withEnvFiles({ ...reading, folder }, files), including),
+    const part = findings.attempt(entry, ["include", index], () =>
+      readFiles(path, withEnvFiles({ ...reading, folder }, env_file), including),
     );
-    if (part !== undefined)
-      whole = merged(FILE, whole, withMember(withContexts(part, folder), "name", undefined));
+    if (part === undefined) return;
+    for (const reset of resets.filter((one) => one.length === 2 && find(part, ...one)))
+      findings.add(
+        "warning",
+        find(tree, ...reset)?.at ?? entry.at,
+        reset,
+        "as under Compose, !reset and !override do not remove the whole of an included definition; tag its keys, or move the tag to an override file",
+      );
+    const kept = SECTIONS.reduce(
+      (result, section) =>
+        mapMembers(result, section, (one, name) =>
+          find(whole, section, name) ? afterResets(one, [section, name], resets, findings) : one,
+        ),
+      withMember(withoutSpellings(part), "name", undefined),
+    );
+    whole = { ...inOrderOf(whole, tree, merged(FILE, kept, whole)), at: tree.at };
   });
-  const own = withMember(document, "include", undefined);
-  return whole === undefined ? own : { ...(merged(FILE, whole, own) as Tree), at: document.at };
+  return whole;
+}
+
+const SECTIONS = ["services", "volumes", "networks", "secrets", "configs"];
+
+/** Of two services with the same port, the first gets it. So included ones keep the order of `include`, and come before the document's own. */
+function inOrderOf(earlier: Tree, own: Tree, whole: Tree): Tree {
+  const services = find(whole, "services");
+  if (services === undefined) return whole;
+  const first = [...membersOf(find(earlier, "services")).keys()].filter(
+    (name) => !find(own, "services", name),
+  );
+  const members = first.map((name) => [name, find(services, name) as Tree] as const);
+  return withMember(whole, "services", { ...services, value: new Map([...members, ...membersOf(services)]) });
 }
 
 interface Include {
@@ -167,44 +205,44 @@ interface Include {
   readonly project_directory?: string;
 }
 
-/** Gives each `build` without a context this folder. */
-export function withContexts(document: Tree, folder: string): Tree {
-  return mapServices(document, (service) => {
-    const build = find(service, "build");
-    if (build === undefined || find(build, "context") !== undefined) return service;
-    return withMember(service, "build", withMember(build, "context", derived(build, folder)));
-  });
+/** A file with services to extend. Its own `include` does not count. */
+function readBase(file: string, reading: FileReading): Document {
+  const empty: Document = { tree: { at: { file, line: 0 }, value: new Map() }, resets: [] };
+  const base = readDocuments(file, { ...reading, folder: dirname(file) }).reduce(
+    (earlier, { tree, resets }) => ({
+      tree: afterDocument(merged(FILE, afterResets(earlier.tree, [], resets, reading.findings), tree), true),
+      resets,
+    }),
+    empty,
+  );
+  return { ...base, tree: withoutSpellings(base.tree) };
 }
 
-function withExtended(document: Tree, reading: FileReading): Tree {
-  const others = new Map<string, Tree>([[document.at.file, document]]);
-  const documentOf = (file: string): Tree => {
-    const [first] = others.has(file)
-      ? [others.get(file)]
-      : readDocuments(file, { ...reading, folder: dirname(file) });
-    others.set(file, first ?? { at: { file, line: 0 }, value: null });
-    return others.get(file) as Tree;
+function withExtended(document: Document, reading: FileReading): Tree {
+  const { findings, budget } = reading;
+  const bases = new Map<string, Document>();
+  const baseIn = (file: string): Document => {
+    if (!bases.has(file)) bases.set(file, readBase(file, reading));
+    return bases.get(file) as Document;
   };
-  const extended = (service: Tree, file: string, chain: readonly Tree[]): Tree => {
+  const extended = (service: Tree, name: string, home: Document, chain: readonly Tree[]): Tree => {
     const reference = find(service, "extends");
-    if (reference === undefined || reference.tag === "!reset") return service;
-    const { service: name, file: baseFile = file } = plain(reference) as { service: string; file?: string };
-    const base = find(documentOf(baseFile), "services", name);
+    if (reference === undefined) return service;
+    const { service: baseName, file } = plain(reference) as { service: string; file?: string };
+    const baseHome = file === undefined ? home : baseIn(file);
+    const base = find(baseHome.tree, "services", baseName);
     if (base === undefined)
-      throw new Unreadable(`there is no service ${JSON.stringify(name)} to extend`, reference.at);
+      throw new Unreadable(`there is no service ${JSON.stringify(baseName)} to extend`, reference.at);
     if (chain.includes(base))
       throw new Unreadable("services extend each other in a circle; remove one", reference.at);
-    const whole = extended(base, baseFile, [...chain, base]);
-    reading.budget.spend(reference.at, "values", allIn(whole).length);
-    return {
-      ...(merged(SERVICE, whole, withMember(service, "extends", undefined)) as Tree),
-      at: service.at,
-      tag: service.tag,
-    };
+    const whole = extended(base, baseName, baseHome, [...chain, base]);
+    budget.spend(reference.at, "values", allIn(whole).length);
+    const kept = afterResets(whole, ["services", name], home.resets, findings);
+    return { ...merged(SERVICE, kept, withMember(service, "extends", undefined)), at: service.at };
   };
-  return mapServices(document, (service, name) =>
-    reading.findings.attempt(service.at, ["services", name, "extends"], () =>
-      extended(service, document.at.file, [service]),
+  return mapServices(document.tree, (service, name) =>
+    findings.attempt(find(service, "extends") ?? service, ["services", name, "extends"], () =>
+      extended(service, name, document, [service]),
     ),
   );
 }

@@ -1,7 +1,9 @@
 import { isAbsolute, relative } from "node:path";
+import type { DifferenceId } from "../differences";
 import { HiddenValues } from "./hidden-values";
-import type { Path, Place } from "./tree";
+import type { Path, Place, Tree } from "./tree";
 import { UsedVariables } from "./used-variables";
+import { withWindowsCause } from "./windows-paths";
 
 /**
  * - `refused`: the file cannot run like this.
@@ -57,6 +59,8 @@ export class Findings {
   public readonly hidden = new HiddenValues();
   /** Only the last deploy shows whether a missing one is a mistake. */
   public readonly variables = new UsedVariables();
+  /** The keys that are read differently than by Compose, on purpose. */
+  public readonly differences: { readonly id: DifferenceId; readonly path: Path }[] = [];
 
   public get hasRefusals(): boolean {
     return this.all.some(({ level }) => level === "refused");
@@ -72,13 +76,22 @@ export class Findings {
     this.all.push({ level, at: place, path: steps, text: this.hidden.hide(text, path), topic });
   }
 
-  /** Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`. */
-  public attempt<Result>(at: Place, path: Path, step: () => Result): Result | undefined {
+  public noteDifference(id: DifferenceId, path: Path): void {
+    this.differences.push({ id, path });
+  }
+
+  /**
+   * Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`.
+   *
+   * @param subject the value that it reads, or else only its place
+   */
+  public attempt<Result>(subject: Tree | Place, path: Path, step: () => Result): Result | undefined {
     try {
       return step();
     } catch (error) {
       if (!(error instanceof Unreadable)) throw error;
-      this.add("refused", error.at ?? at, path, error.message);
+      const [at, value] = "at" in subject ? [subject.at, subject] : [subject];
+      this.add("refused", error.at ?? at, path, withWindowsCause(error.message, path, value));
       return undefined;
     }
   }

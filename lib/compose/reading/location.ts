@@ -5,7 +5,7 @@
  */
 import { delimiter, dirname, join, resolve } from "node:path";
 import { ENVIRONMENT_VARIABLE } from "../../contracts/environment-format";
-import { Budget } from "./budget";
+import { Budget, NO_FILE } from "./budget";
 import { withEnvFiles } from "./files";
 import { Fatal, type Findings } from "./findings";
 import type { EnvironmentFiles, Lookup, Reading } from "./variables";
@@ -94,7 +94,7 @@ export function filesIn(folder: string): string[] {
 function envFilesOf(shell: Lookup, folder: string): string[] | undefined {
   const list = shell("COMPOSE_ENV_FILES");
   if (!list) return /^(?:1|t|true)$/i.test(shell("COMPOSE_DISABLE_ENV_FILE") ?? "") ? [] : undefined;
-  const files = pathsIn(list, ",", folder).filter((file) => file !== "/dev/null");
+  const files = pathsIn(list, ",", folder).filter((file) => file !== NO_FILE);
   requireFiles("COMPOSE_ENV_FILES", files, folder, "commas");
   return files;
 }

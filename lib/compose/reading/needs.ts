@@ -1,4 +1,4 @@
-import type { Service } from "./model";
+import type { Dependency, Service } from "./model";
 import { type Path } from "./tree";
 
 /** A service that another one depends on. */
@@ -27,6 +27,17 @@ export function needsOf(keys: Service): Need[] {
       isAwaited: false,
     }));
   return [...declared, ...implied("links"), ...implied("volumes_from")];
+}
+
+/** `depends_on` as Compose completes it. A service restarts with those in its `links`, unless `depends_on` names them. */
+export function dependenciesOf(keys: Service): Record<string, Dependency> {
+  const implied = (entries: readonly string[] = [], restart: boolean) =>
+    entries.map((entry) => [
+      entry.replace(/:.*/s, ""),
+      { condition: "service_started", required: true, restart },
+    ]);
+  const all = [...implied(keys.volumes_from, false), ...implied(keys.links, true)];
+  return { ...(Object.fromEntries(all) as Record<string, Dependency>), ...keys.depends_on };
 }
 
 /** These services, and all that they require, directly or not. */

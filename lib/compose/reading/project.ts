@@ -1,8 +1,9 @@
 import { basename } from "node:path";
 import { reportAlteredValues, withoutWrappedLines } from "./altered-values";
 import { MOST_SERVICES } from "./budget";
+import { afterAllFiles } from "./defaults";
 import { readEnvFile, readRawEnvFile } from "./env-file";
-import { completed, type FileReading, parseFile, readFiles, withContexts } from "./files";
+import { completed, type FileReading, ownFileOf, parseFile, readFiles } from "./files";
 import { Fatal, type Findings } from "./findings";
 import { locate, type ProjectSource } from "./location";
 import type { Service } from "./model";
@@ -59,7 +60,7 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   const storedName = known.lookup(NAME_VARIABLE) ?? folderName;
   const reading = withName({ ...known, parsed, storedName }, declared ?? folderName);
   const { lookup } = reading;
-  const whole = withContexts(readFiles(files, reading), folder);
+  const whole = afterAllFiles(readFiles(files, reading), findings);
   const services = [...membersOf(find(whole, "services"))];
   const all = services.map(([name]) => name);
   if (all.length > MOST_SERVICES)
@@ -72,7 +73,9 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   const needs = new Map(services.map(([name, keys]) => [name, needsOf(plain(keys) ?? {})]));
   const added = withRequired(source.added ?? [], needs);
   const complete = mapServices(whole, (service, name) =>
-    isActive(service, active) || added.has(name) ? withVariables(service, name, reading) : undefined,
+    isActive(service, active) || added.has(name)
+      ? withVariables(withEntrypoint(service), name, reading)
+      : undefined,
   );
   const tree = known.environment ? withOwnSecretFiles(complete, known.environment) : complete;
   reportAlteredValues(tree, reading);
@@ -112,6 +115,14 @@ function isActive(service: Tree, active: readonly string[]): boolean {
   );
 }
 
+/** To Docker, an entrypoint of one empty word is none. */
+function withEntrypoint(service: Tree): Tree {
+  const entrypoint = find(service, "entrypoint");
+  const [first, ...others] = entriesOf(entrypoint);
+  const isEmpty = entrypoint !== undefined && first?.value === "" && others.length === 0;
+  return isEmpty ? withMember(service, "entrypoint", { ...entrypoint, value: [] }) : service;
+}
+
 /** Puts the variables of `env_file` into `environment`, and gives variables without a value that of `.env` or the shell. */
 function withVariables(service: Tree, name: string, reading: FileReading): Tree {
   const own = allCompleted(find(service, "environment"), reading);
@@ -120,10 +131,10 @@ function withVariables(service: Tree, name: string, reading: FileReading): Tree 
     reading.lookup(one) ?? ((own.get(one) ?? fromFiles.get(one))?.value as string | null) ?? undefined;
   entriesOf(find(service, "env_file")).forEach((entry, index) => {
     const { path: written, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
-    const path = reading.environment?.ownFile(written) ?? written;
+    const path = ownFileOf(written, reading);
     const use = (value?: string) => reading.findings.variables.add(`env_file ${index + 1} of ${name}`, value);
     if (!required && [written, path].every((one) => statsOf(one) === undefined)) return use();
-    const found = reading.findings.attempt(entry.at, ["services", name, "env_file", index], () =>
+    const found = reading.findings.attempt(entry, ["services", name, "env_file", index], () =>
       (format === "raw" ? readRawEnvFile : readEnvFile)(path, { ...reading, lookup }),
     );
     use(found?.size ? path : "");

@@ -1,5 +1,6 @@
 /** Every key of a service, with its shape and what becomes of it. Source: https://github.com/compose-spec/compose-spec */
 import { posix } from "node:path";
+import { withDefaults } from "./defaults";
 import {
   anything,
   bytes,
@@ -25,7 +26,6 @@ import {
   scalar,
   type Shape,
   text,
-  withShortForm,
 } from "./shapes";
 import {
   command,
@@ -44,10 +44,13 @@ const ROUTES = "[`routes`](compose-proxies.md), from those of Traefik; others ha
 const texts = listOf(text);
 
 /** Variables by their names. One without a value gets it from `.env` or the shell. */
-const variables = orList(
-  mappingOf({ read: (tree, ...rest) => (tree.value === null ? tree : text.read(tree, ...rest)) }),
-  splitVariable,
-);
+const variables: Shape = {
+  ...orList(
+    mappingOf({ read: (tree, ...rest) => (tree.value === null ? tree : text.read(tree, ...rest)) }),
+    splitVariable,
+  ),
+  mergesAsList: true,
+};
 
 const memberText = (entry: Tree, name: string): string => String(find(entry, name)?.value ?? "");
 
@@ -61,17 +64,8 @@ function needing(name: string, shape: Shape): Shape {
   };
 }
 
-function withDefaults(shape: Shape, defaults: object): Shape {
-  return {
-    ...shape,
-    read(tree, ...rest) {
-      const given = membersOf(shape.read(tree, ...rest));
-      return {
-        ...tree,
-        value: new Map([...membersOf(derived({ at: tree.at, value: null }, defaults)), ...given]),
-      };
-    },
-  };
+function havingDefaults(shape: Shape, defaults: object): Shape {
+  return { ...shape, read: (...args) => withDefaults(shape.read(...args), defaults) };
 }
 
 const build = orText(
@@ -101,7 +95,7 @@ const build = orText(
 
 const port = needing(
   "target",
-  withDefaults(
+  havingDefaults(
     object({
       target: carried(integer),
       published: carried(text),
@@ -123,7 +117,11 @@ const ports = listOf(
         ? port.read(tree, at, reading)
         : derived(tree, parsePorts(String(tree.value), tree, reading)),
   },
-  (entry) => ["host_ip", "published", "target", "protocol"].map((name) => memberText(entry, name)).join(" "),
+  (entry) =>
+    [
+      memberText(entry, "host_ip") || "0.0.0.0",
+      ...["published", "target", "protocol"].map((name) => memberText(entry, name)),
+    ].join(" "),
 );
 
 const longMount = object({
@@ -178,14 +176,12 @@ function grants(folder: string): Shape {
   );
 }
 
-const dependency = withDefaults(
-  object({
-    condition: carried(oneOf("service_started", "service_healthy", "service_completed_successfully")),
-    required: carried(flag),
-    restart: carried(flag, "`restartWith`"),
-  }),
-  { required: true },
-);
+/** An override may have only some of its keys. */
+const dependency = object({
+  condition: carried(oneOf("service_started", "service_healthy", "service_completed_successfully")),
+  required: carried(flag),
+  restart: carried(flag, "`restartWith`"),
+});
 
 const healthcheck = object({
   test: carried(healthTest),
@@ -252,14 +248,30 @@ const network = object({
   ...idle("interface_name mac_address driver_opts priority gw_priority", "a task has one network interface"),
 });
 
-const ulimit = withShortForm(
-  { ...object({ soft: carried(integer), hard: carried(integer) }), replaces: true },
-  (tree) =>
-    typeof tree.value === "object" ? undefined : derived(tree, { soft: tree.value, hard: tree.value }),
+const limits = object({ soft: carried(integer), hard: carried(integer) });
+
+/** A number stays one until all files are merged, because a mapping replaces it as a whole. */
+const ulimit: Shape = {
+  ...limits,
+  read: (tree, ...rest) => (typeof tree.value === "object" ? limits : integer).read(tree, ...rest),
+};
+
+const longEnvFile = needing(
+  "path",
+  object({ path: carried(path), required: carried(flag), format: carried(oneOf("raw")) }),
 );
 
+/** To Compose, `a.env` and `./a.env` are two entries, so the later one is read again. */
 const envFile = orText(
-  needing("path", object({ path: carried(path), required: carried(flag), format: carried(oneOf("raw")) })),
+  {
+    ...longEnvFile,
+    read(tree, ...rest) {
+      const [read, written] = [longEnvFile.read(tree, ...rest), memberText(tree, "path")];
+      return posix.normalize(written) === written
+        ? read
+        : withMember(read, "spelling", derived(tree, written));
+    },
+  },
   (file) => ({ path: file }),
 );
 
@@ -277,7 +289,7 @@ export const SERVICE: Shape = object({
   entrypoint: carried(command, "`command`"),
   environment: carried(variables, "`environment` and [`secrets`](../compose.md#secrets)"),
   env_file: carried(
-    oneOrMore(listOf(envFile, (entry) => memberText(entry, "path"))),
+    oneOrMore(listOf(envFile, (entry) => `${memberText(entry, "path")} ${memberText(entry, "spelling")}`)),
     "[`secrets`](../compose.md#secrets)",
   ),
   secrets: carried(grants("/run/secrets"), "secret `files`"),
@@ -287,16 +299,16 @@ export const SERVICE: Shape = object({
     "[`volumes`, `files` or `tmpfs`](../compose.md#data-and-files)",
   ),
   volumes_from: carried(texts, "the other service's mounts"),
-  tmpfs: carried(oneOrMore(texts), "`tmpfs`"),
+  tmpfs: carried(oneOrMore(listOf(text, ({ value }) => String(value).replace(/=.*/s, ""))), "`tmpfs`"),
   shm_size: carried(bytes, "`sharedMemoryMiB`"),
   read_only: carried(flag, "`readOnlyRoot`"),
   ports: carried(ports, "`ports`, and [with `portCidrs`](compose-ports.md) also `publishedPorts`"),
   expose: carried(texts, "`ports`, which [opens nothing](../compose.md#ports)"),
   depends_on: carried(
-    orList(mappingOf(needing("condition", dependency)), (name) => [name, { condition: "service_started" }]),
+    orList(mappingOf(dependency), (name) => [name, { condition: "service_started", required: true }]),
     "[the order of a deploy](../compose.md#order-health-and-jobs)",
   ),
-  links: carried(texts, "that order, and `aliases`"),
+  links: carried(texts, "that order, `restartWith` and `aliases`"),
   healthcheck: carried(healthcheck, "[`healthCheck`](../compose.md#order-health-and-jobs)"),
   restart: carried(text, "`mayComplete`, unless it is `always` or `unless-stopped`; the `tries` of a job"),
   networks: carried(
@@ -311,7 +323,7 @@ export const SERVICE: Shape = object({
   working_dir: carried(text, "`workingDirectory`"),
   stop_signal: carried(text, "`stopSignal`"),
   stop_grace_period: carried(duration, "`killGraceSec`"),
-  ulimits: carried(mappingOf(needing("soft", ulimit)), "`ulimits`"),
+  ulimits: carried(mappingOf(ulimit), "`ulimits`"),
   cap_add: carried(texts, "`capabilities`; those that reach the agent are refused"),
   cap_drop: carried(texts, "`capabilities`; those that reach the agent are refused"),
   security_opt: carried(
@@ -353,7 +365,7 @@ export const SERVICE: Shape = object({
   ),
   ...idle("mac_address domainname isolation", "Mesos sets it"),
   ...missed("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
-  ...missed("sysctls", "a task has the kernel's defaults"),
+  ...missed("sysctls", "a task has the kernel's defaults", labels),
   ...missed("group_add", "a task has only the groups of its user; write user: NAME:GROUP"),
   ...missed("external_links", "reach another task by its hostName"),
   ...missed("ipc userns_mode cgroup uts", "each task has namespaces of its own"),

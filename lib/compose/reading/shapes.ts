@@ -3,8 +3,20 @@ import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { misspeltName } from "../../private/misspelt-key";
 import { type Level, Unreadable } from "./findings";
-import { derived, entriesOf, isList, isMapping, own, type Path, plain, shown, type Tree } from "./tree";
+import {
+  derived,
+  entriesOf,
+  isList,
+  isMapping,
+  lastOfEach,
+  own,
+  type Path,
+  plain,
+  shown,
+  type Tree,
+} from "./tree";
 import type { Reading } from "./variables";
+import { WINDOWS_ROOT } from "./windows-paths";
 
 /** How to read a value, and how to merge it with that of an earlier file. */
 export interface Shape {
@@ -18,6 +30,10 @@ export interface Shape {
   identity?(entry: Tree): string;
   /** Whether a later value replaces the earlier one as a whole. */
   readonly replaces?: boolean;
+  /** Whether Compose turns it into a list when it merges two. */
+  readonly mergesAsList?: boolean;
+  /** Whether `null` is a value, which replaces an earlier one. */
+  readonly isNullable?: boolean;
 }
 
 /** A key, and what becomes of it. */
@@ -48,7 +64,7 @@ export function scalar(form: string, parse: (text: string, reading: Reading, tre
 }
 
 /** A value that is not looked at. */
-export const anything: Shape = { read: (tree) => tree, replaces: true };
+export const anything: Shape = { read: (tree) => tree };
 
 /** A text. A number or a boolean counts as one. */
 export const text = scalar("a text", (value) => value);
@@ -108,18 +124,16 @@ export const duration = scalar("a duration like 1m30s", (value) => {
 
 /** The absolute path on this computer. One of Windows stays as it is. */
 export function resolvePath(value: string, { folder }: Pick<Reading, "folder">): string {
-  if (/^(?:[a-z]:[\\/]|\\\\)/i.test(value)) return value;
+  if (WINDOWS_ROOT.test(value)) return value;
   return resolve(folder, value.replace(/^~(?=\/|$)/, homedir));
 }
 
 /** A path on this computer, which becomes absolute. */
 export const path = scalar("a path", resolvePath);
 
-/** Reads a part of a value. One that is unreadable is refused and left out, and one with `!reset` stays for the merge. */
+/** Reads a part of a value. One that is unreadable is refused and left out. */
 export function readPart(shape: Shape, tree: Tree, at: Path, reading: Reading): Tree | undefined {
-  return tree.tag === "!reset"
-    ? tree
-    : reading.findings.attempt(tree.at, at, () => shape.read(tree, at, reading));
+  return reading.findings.attempt(tree, at, () => shape.read(tree, at, reading));
 }
 
 /** A list. An entry that is read as a list, like a range of ports, becomes several. */
@@ -131,7 +145,7 @@ export function listOf(each: Shape, identity = (entry: Tree) => JSON.stringify(p
       if (!isList(tree.value)) refuse(tree, "a list");
       const entries = tree.value.flatMap((one, index) => readPart(each, one, [...at, index], reading) ?? []);
       const flat = entries.flatMap((one) => (isList(one.value) ? entriesOf(one) : [one]));
-      return { ...tree, value: [...new Map(flat.map((one) => [identity(one), one])).values()] };
+      return { ...tree, value: lastOfEach(flat, identity) };
     },
   };
 }
@@ -157,7 +171,7 @@ export function mappingOf(each: Shape): Shape {
   return { each, read: (tree, at, reading) => readMembers(tree, at, reading, () => each) };
 }
 
-/** A mapping with these keys. Keys that begin with `x-` are for the file's author, and keys without a value count as missing. */
+/** A mapping with these keys. Keys that begin with `x-` are for the file's author, and most keys without a value count as missing. */
 export function object(keys: Keys): Shape {
   const unknown = (name: string): Shape => ({
     read() {
@@ -167,12 +181,17 @@ export function object(keys: Keys): Shape {
       );
     },
   });
-  const shapeOf = (name: string, { value, tag }: Tree): Shape | undefined => {
-    const key = own(keys, name);
-    if (key === undefined) return name.startsWith("x-") ? undefined : unknown(name);
-    return value === null && tag !== "!reset" ? undefined : key.shape;
+  return {
+    keys,
+    read: (tree, at, reading) =>
+      readMembers(tree, at, reading, (name, { value }) => {
+        const key = own(keys, name);
+        if (key === undefined) return name.startsWith("x-") ? undefined : unknown(name);
+        if (value !== null || key.shape.isNullable) return key.shape;
+        reading.findings.noteDifference("missing-values", [...at, name]);
+        return undefined;
+      }),
   };
-  return { keys, read: (tree, at, reading) => readMembers(tree, at, reading, shapeOf) };
 }
 
 /** A shape that also has a short form, which `lengthen` turns into the long one. That returns `undefined` for other forms. */
@@ -189,7 +208,9 @@ export function withShortForm(
 /** A shape whose short form is a text or number. */
 export function orText(long: Shape, parse: (text: string, tree: Tree) => unknown): Shape {
   return withShortForm(long, (tree) =>
-    typeof tree.value === "object" ? undefined : derived(tree, parse(String(tree.value), tree)),
+    typeof tree.value === "object"
+      ? undefined
+      : { ...derived(tree, parse(String(tree.value), tree)), isListed: true },
   );
 }
 
@@ -210,7 +231,7 @@ export function orList(long: Shape, split: (text: string, entry: Tree) => readon
       });
       return read === undefined ? [] : [read];
     });
-    return { ...tree, value: new Map(members) };
+    return { ...tree, value: new Map(members), isListed: true };
   });
 }
 

@@ -13,7 +13,7 @@ import {
   text,
   withShortForm,
 } from "./shapes";
-import { derived, entriesOf, isList, isMapping, type Tree } from "./tree";
+import { derived, entriesOf, isList, isMapping, membersOf, type Tree } from "./tree";
 import type { Reading } from "./variables";
 
 /** Blanks, a quoted part, an escaped character, or anything else. A substitution of a shell stays whole. */
@@ -54,7 +54,8 @@ export function portRange(value: string): number[] {
 /** The long form of a mount like `./data:/data:ro`. Options for SELinux and for propagation mean nothing here. */
 export function parseMount(value: string, tree: Tree): object {
   const [drive = ""] = /^[a-z]:(?=[\\/].*:)/i.exec(value) ?? [];
-  const parts = value.slice(drive.length).split(":");
+  // The colon of a drive in the container separates nothing either.
+  const parts = value.slice(drive.length).split(/(?<!(?:^|:)[a-z](?=:\\)):/i);
   if (parts.length > 3 || parts.includes(""))
     refuse(tree, 'a mount like "data:/var/lib/data" or "./app.conf:/etc/app.conf:ro"');
   const [first = "", target, options = ""] = parts;
@@ -75,6 +76,7 @@ export function splitVariable(value: string): [string, string | null] {
 /** A command: a list of words, or a text that is split into them. */
 export const command: Shape = {
   replaces: true,
+  isNullable: true,
   read(tree, at, { findings }) {
     const { value } = tree;
     if (isMapping(value)) refuse(tree, "a text or a list");
@@ -103,40 +105,43 @@ function literalWords(template = ""): ReadonlySet<string> {
 }
 
 /** The test of a health check, in which a text is a command for the shell. */
-export const healthTest: Shape = withShortForm(command, (tree) =>
+export const healthTest: Shape = withShortForm({ ...command, isNullable: false }, (tree) =>
   typeof tree.value === "object"
     ? undefined
     : {
         ...tree,
-        value: [
-          { at: tree.at, value: "CMD-SHELL" },
-          { ...tree, tag: undefined },
-        ],
+        value: [{ at: tree.at, value: "CMD-SHELL" }, tree],
       },
 );
 
+/** One may have several addresses, with commas between them. */
 const hostLine: Shape = {
-  ...anything,
   read(tree) {
-    const [, name, address] = /^([^=:]+)[=:]\[?(.+?)\]?$/.exec(String(tree.value).slice(0, 400)) ?? [];
-    return name === undefined
-      ? refuse(tree, 'a host like "name=192.0.2.1"')
-      : derived(tree, `${name}=${address}`);
+    const [, name, addresses = ""] = /^([^=:]+)[=:](.+)$/.exec(String(tree.value).slice(0, 4000)) ?? [];
+    if (name === undefined) refuse(tree, 'a host like "name=192.0.2.1"');
+    return derived(
+      tree,
+      addresses.split(",").map((address) => `${name}=${address.replace(/^\[(.+)\]$/, "$1")}`),
+    );
   },
 };
 
 /** `extra_hosts`, as a list of `NAME=ADDRESS`. */
-export const hosts: Shape = withShortForm(listOf(hostLine), (tree, at, reading) => {
-  if (!isMapping(tree.value)) return undefined;
-  const members = mappingOf(oneOrMore(listOf(text))).read(tree, at, reading).value as ReadonlyMap<
-    string,
-    Tree
-  >;
-  const lines = [...members].flatMap(([name, { value }]) =>
-    (isList(value) ? value : []).map((one) => derived(one, `${name}=${one.value as string}`)),
-  );
-  return { ...tree, value: lines };
-});
+export const hosts: Shape = withShortForm(
+  { ...listOf(hostLine), mergesAsList: true },
+  (tree, at, reading) => {
+    if (!isMapping(tree.value)) return { ...tree, isListed: true };
+    const given = [...tree.value].filter(([, { value }]) => value !== null);
+    if (given.length < tree.value.size) reading.findings.noteDifference("missing-values", at);
+    const members = membersOf(
+      mappingOf(oneOrMore(listOf(text))).read({ ...tree, value: new Map(given) }, at, reading),
+    );
+    const lines = [...members].flatMap(([name, { value }]) =>
+      (isList(value) ? value : []).map((one) => derived(one, `${name}=${one.value as string}`)),
+    );
+    return { ...tree, value: lines };
+  },
+);
 
 /** Labels of a wrong form stay as they are, because live applications may have them. They are refused where they would give routes. */
 function onlyIf(isValid: (tree: Tree) => boolean, shape: Shape): Shape {
@@ -146,11 +151,11 @@ function onlyIf(isValid: (tree: Tree) => boolean, shape: Shape): Shape {
 const isText = ({ value }: Tree) => typeof value === "string" && /^[^=]/.test(value);
 const areTexts = (tree: Tree) => isList(tree.value) && entriesOf(tree).every(isText);
 
-/** The key `labels`, as a mapping. */
-export const labels = onlyIf(
-  (tree) => isMapping(tree.value) || areTexts(tree),
-  orList(mappingOf(anything), splitVariable),
-);
+/** The keys `labels` and `sysctls`, as a mapping. */
+export const labels = onlyIf((tree) => isMapping(tree.value) || areTexts(tree), {
+  ...orList(mappingOf(anything), splitVariable),
+  mergesAsList: true,
+});
 
 /** The key `label_file`, as a list of absolute paths. */
 export const labelFiles = onlyIf((tree) => isText(tree) || areTexts(tree), oneOrMore(listOf(path)));

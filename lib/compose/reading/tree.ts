@@ -18,8 +18,12 @@ export interface Tree {
   readonly unset?: readonly string[];
   /** The text before those values were put in. */
   readonly template?: string;
-  /** How it treats the value of an earlier file. */
+  /** How it treats the value of an earlier file. Only a document as it is written has tags. */
   readonly tag?: "!reset" | "!override";
+  /** Whether Compose holds this mapping as a list or a text: it was written so, or a merge has made it a list. */
+  readonly isListed?: boolean;
+  /** The values of the entries that this one has replaced, as JSON. */
+  readonly replaced?: ReadonlySet<string>;
 }
 
 /** Variables that follow from the place of the Compose file, and so are no secrets. */
@@ -82,6 +86,22 @@ export function plain(tree: Tree | undefined): unknown {
   const value = tree?.value;
   if (isList(value)) return value.map(plain);
   return isMapping(value) ? Object.fromEntries([...value].map(([key, one]) => [key, plain(one)])) : value;
+}
+
+/** An entry that takes the place of an earlier one, if there is any. */
+export function replacing(earlier: Tree | undefined, later: Tree): Tree {
+  if (earlier === undefined) return later;
+  const values = [...(earlier.replaced ?? []), JSON.stringify(plain(earlier)), ...(later.replaced ?? [])];
+  return { ...later, replaced: new Set(values.slice(-MOST_REPLACED)) };
+}
+
+const MOST_REPLACED = 20;
+
+/** Of entries with the same identity the last one, at the place of the first. */
+export function lastOfEach(entries: readonly Tree[], identity: (entry: Tree) => unknown): Tree[] {
+  const found = new Map<unknown, Tree>();
+  for (const entry of entries) found.set(identity(entry), replacing(found.get(identity(entry)), entry));
+  return [...found.values()];
 }
 
 /** A value for a message. It leaves out what may be a secret. */

@@ -31,7 +31,9 @@ export function renamed(hosts: string, given: string, names: readonly string[]):
 export function withExtraHosts(hosts: string, extraHosts: Readonly<Record<string, string>>): string {
   return textOf([
     ...linesOf(hosts),
-    ...Object.entries(extraHosts).map(([name, address]) => `${address} ${name}`),
+    ...Object.entries(extraHosts).flatMap(([name, addresses]) =>
+      addresses.split(",").map((address) => `${address} ${name}`),
+    ),
   ]);
 }
 

@@ -84,6 +84,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
     if (error instanceof ValidationError) throw error;
+    refuseUnreadable(scope, folder, file, error as NodeJS.ErrnoException);
     throw new PropertyError(
       scope,
       "image",
@@ -91,6 +92,32 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
         (error as Error).message,
     );
   }
+}
+
+/** Such a path is usually the data of a container that has run as another user. */
+function refuseUnreadable(
+  scope: Construct,
+  folder: string,
+  dockerfile: string,
+  { code, path = "" }: NodeJS.ErrnoException,
+): void {
+  if (code !== "EACCES" || !path.startsWith(`${folder}/`)) return;
+  const rules = ignoreFileOf(folder, dockerfile) ?? join(folder, ".dockerignore");
+  if ([dockerfile, rules].includes(path)) return;
+  throw new PropertyError(
+    scope,
+    "image",
+    `must have only files that you may read, got ${JSON.stringify(relative(folder, path))}; ` +
+      `if the image does not need it, list it in ${JSON.stringify(rules)}`,
+  );
+}
+
+const IGNORE_FILES = [".dockerignore", ".containerignore"];
+
+function ignoreFileOf(folder: string, dockerfile: string): string | undefined {
+  return [`${dockerfile}.dockerignore`, ...IGNORE_FILES.map((name) => join(folder, name))].find(
+    fs.existsSync,
+  );
 }
 
 function validateOptions(scope: Construct, { folder, options }: ImageFolder): void {
@@ -173,12 +200,11 @@ function listFiles(
   ignored: readonly string[],
   exclude: readonly string[],
 ): { entries: ContextEntry[]; lines: string[] } {
-  const names = [".dockerignore", ".containerignore"];
-  const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
+  const file = ignoreFileOf(folder, dockerfile);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
   let rules: DockerIgnore[];
   try {
-    rules = [new DockerIgnore([...ignored, ...lines, ...exclude, ...names]), ...secretRules(lines)];
+    rules = [new DockerIgnore([...ignored, ...lines, ...exclude, ...IGNORE_FILES]), ...secretRules(lines)];
   } catch (error) {
     throw new ValidationError(
       scope,

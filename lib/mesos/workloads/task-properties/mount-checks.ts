@@ -68,12 +68,6 @@ export function validateTmpfs(scope: Construct, property: string, folders: TaskT
   validateCount(scope, property, folders, MOST_MOUNTS, { unit: "paths", fix: "mount a folder above them" });
   for (const folder of folders) {
     const { path, sizeMiB, mode, owner } = folder;
-    if (path === "/dev/shm") {
-      throw new ValidationError(
-        scope,
-        `'${property}.path' must not be "/dev/shm", which every task has; set its size with 'sharedMemoryMiB'`,
-      );
-    }
     validateMountPath(scope, `${property}.path`, path, 'a folder like "/tmp"');
     validateKind(scope, `${property}.sizeMiB`, sizeMiB, { kind: "number" });
     if (sizeMiB !== undefined) validateMemorySize(scope, `${property}.sizeMiB`, sizeMiB);

@@ -43,7 +43,8 @@ export function validateExtraHosts(scope: Construct, property: string, hosts: Re
   validateTexts(scope, property, Object.values(hosts));
   for (const [name, address] of Object.entries(hosts)) {
     validateHostName(scope, property, name, LONGEST_NAME);
-    if (Token.isUnresolved(address) || (isIP(address) !== 0 && !address.includes("%"))) continue;
+    const isAddress = (one: string) => isIP(one) !== 0 && !one.includes("%");
+    if (Token.isUnresolved(address) || address.split(",").every(isAddress)) continue;
     throw new PropertyError(
       scope,
       property,

@@ -29,7 +29,7 @@ export interface NameOptions {
   readonly localHostName?: string;
   /**
    * More lines for the container's `/etc/hosts`: IPv4 or IPv6 addresses by their names, at most 100. An address may be a Terraform value.
-   * Programs that ask DNS themselves, such as nginx with `resolver`, do not see them.
+   * Separate several addresses of one name with commas. Programs that ask DNS themselves, such as nginx with `resolver`, do not see them.
    *
    * @default - none
    */

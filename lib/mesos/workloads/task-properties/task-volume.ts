@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { SANDBOX_PARENT } from "../../../contracts/definition-format";
 import type { Construct } from "constructs";
 import { MOST_VOLUMES } from "../../../contracts/fill-request";
 import { ValidationError } from "../../../errors";
@@ -58,6 +59,12 @@ interface Replicated {
 /** Paths that Mesos mounts in every container. */
 const MOUNTED = ["/dev", "/proc", "/sys", "/mnt/mesos", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"];
 
+/** The mount of Mesos that rules out another one at this path, if there is any. A task can do without its sandbox, or with another `/dev/shm`. */
+export function reservedPathAt(path: string): string | undefined {
+  if (path === SANDBOX_PARENT || `${path}/`.startsWith("/dev/shm/")) return undefined;
+  return MOUNTED.find((one) => `${one}/`.startsWith(`${path}/`) || path.startsWith(`${one}/`));
+}
+
 /** @throws ValidationError when an entry has no volume, or a path at which none can be mounted */
 export function validateVolumes(scope: Construct, property: string, volumes: TaskVolume[]): void {
   validateCount(scope, property, volumes, MOST_VOLUMES);
@@ -86,7 +93,7 @@ export function validateMountPath(
   if (!isPlainPath(path)) {
     throw refuse(`be ${example}, of at most 255 characters, without "..", "." or a final slash`);
   }
-  const other = MOUNTED.find((one) => `${one}/`.startsWith(`${path}/`) || path.startsWith(`${one}/`));
+  const other = reservedPathAt(path);
   if (other !== undefined)
     throw refuse(`not contain ${JSON.stringify(other)} or be in it, as that is mounted too`);
 }

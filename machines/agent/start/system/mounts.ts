@@ -1,6 +1,7 @@
 /** Gives a task its files, its folders in memory and a read-only root. */
 import * as fs from "fs";
 import { type FileData, type MountStep, tmpfsOptions } from "../../../../lib/contracts/container-spec";
+import { SANDBOX_PARENT } from "../../../../lib/contracts/definition-format";
 import { taskFiles } from "../container-record";
 import type { User } from "../user";
 import { mount, run } from "./programs";
@@ -73,8 +74,10 @@ export function protectRoot(root: Root, workingDirectory: string): void {
   // Mesos needs these folders, and would create them later.
   for (const path of ["/tmp", workingDirectory]) root.open(path, "folder");
   const points = mountPoints();
-  const inner = ["/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/mnt/mesos/sandbox"]
-    .map((path) => root.folder + root.resolve(path))
+  const outside = (path: string) => root.folder + root.resolve(path);
+  const sandbox = points.has(outside(SANDBOX_PARENT)) ? [] : [`${SANDBOX_PARENT}/mesos/sandbox`];
+  const inner = ["/etc/hosts", "/etc/hostname", "/etc/resolv.conf", ...sandbox]
+    .map(outside)
     .filter((path) => points.has(path));
   for (const path of [...inner, root.folder]) mount("--options", "remount,bind,ro", path);
 }
