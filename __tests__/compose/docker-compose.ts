@@ -102,11 +102,9 @@ function declarationsFor(service: Service, project: Project): Json {
 }
 
 function withDefaults(service: Json): Json {
-  const { build, deploy, healthcheck, secrets, configs, ulimits, networks, extra_hosts } = service as {
+  const { build, deploy, healthcheck, secrets, configs, ulimits, networks } = service as {
     [key in "build" | "deploy" | "healthcheck" | "ulimits" | "networks"]?: Json;
-  } & { [key in "secrets" | "configs"]?: Json[] } & {
-    extra_hosts?: string[];
-  };
+  } & { [key in "secrets" | "configs"]?: Json[] };
   const granted = (folder: string, grants?: Json[]) =>
     grants?.map((one) => ({
       ...one,
@@ -116,6 +114,7 @@ function withDefaults(service: Json): Json {
   const times = ["interval", "timeout", "start_period"].map((key) => [key, seconds(healthcheck?.[key])]);
   return {
     ...service,
+    ...Object.fromEntries(SETS.map((key) => [key, sorted(service[key])])),
     env_file: undefined,
     entrypoint: isDeepStrictEqual(service.entrypoint, [""]) ? [] : service.entrypoint,
     labels: mapValues(service.labels as Json, (one) => one ?? ""),
@@ -129,11 +128,20 @@ function withDefaults(service: Json): Json {
     })),
     secrets: granted("/run/secrets", secrets),
     configs: granted("/", configs),
-    extra_hosts: extra_hosts && [...new Set(extra_hosts)].sort(),
     ulimits: mapValues(ulimits, (one) => (typeof one === "object" ? one : { soft: one, hard: one })),
-    networks: mapValues(networks, (one) => ({ aliases: [], ...(one as Json) })),
+    networks: mapValues(networks, (one) => ({
+      ...(one as Json),
+      aliases: sorted((one as Json | null)?.aliases),
+    })),
     depends_on: dependenciesOf(service),
   };
+}
+
+/** Lists whose order has no meaning. */
+const SETS = ["extra_hosts", "links", "profiles", "expose", "cap_add", "cap_drop", "security_opt"];
+
+function sorted(list: unknown): unknown[] {
+  return [...new Set(list as unknown[] | undefined)].sort();
 }
 
 function mapValues(members: Json = {}, change: (value: unknown) => unknown): Json {

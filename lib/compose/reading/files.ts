@@ -108,6 +108,8 @@ export function parseFile(file: string, { budget }: FileReading): Tree[] {
 function readDocuments(file: string, reading: FileReading): Document[] {
   const documents = reading.parsed?.get(file) ?? parseFile(file, reading);
   reading.parsed?.delete(file);
+  // A further document is merged like a further file.
+  reading.budget.spend({ file, line: 0 }, "files", Math.max(0, documents.length - 1));
   return documents.map((document) => {
     const { at, value } = document;
     if (!isMapping(value))

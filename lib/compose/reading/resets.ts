@@ -1,6 +1,6 @@
 /** The tags `!reset` and `!override`. Both remove a key from all that their document is laid over, and `!reset` also from the document. */
 import type { Findings } from "./findings";
-import { find, isList, isMapping, type Tree, withMember } from "./tree";
+import { isList, isMapping, type Tree } from "./tree";
 
 /** The keys that lead to a tag. */
 export type Reset = readonly string[];
@@ -33,22 +33,36 @@ export function withoutTags(document: Tree, findings: Findings): { tree: Tree; r
  * @param path of the value in the document with the tags
  */
 export function afterResets(tree: Tree, path: Reset, resets: readonly Reset[], findings: Findings): Tree {
-  const without = (one: Tree, reset: Reset, depth: number): Tree => {
-    const key = reset[depth] as string;
-    const member = find(one, key);
-    if (depth + 1 < reset.length)
-      return member ? withMember(one, key, without(member, reset, depth + 1)) : one;
-    // The long form of `extra_hosts` is a list.
-    const isNamed = ({ value }: Tree) => typeof value === "string" && value.startsWith(`${key}=`);
-    const entries = isList(one.value) ? one.value : [];
-    if (member === undefined && !entries.some(isNamed)) return one;
+  const within = resets.filter((reset) => path.every((key, index) => reset[index] === key));
+  return without(tree, within, path.length, findings);
+}
+
+/** @param depth the position in the resets of the keys of this value */
+function without(tree: Tree, resets: readonly Reset[], depth: number, findings: Findings): Tree {
+  const byKey = new Map<string | undefined, Reset[]>();
+  for (const reset of resets) {
+    if (!byKey.has(reset[depth])) byKey.set(reset[depth], []);
+    byKey.get(reset[depth])?.push(reset);
+  }
+  const isRemoved = (key: string): boolean => {
+    const reset = byKey.get(key)?.find(({ length }) => length === depth + 1);
     // Compose would keep a variable such as DEBUG, although the file for production removes it.
-    if (one.isListed) findings.noteDifference("resets-always-work", reset);
-    return member
-      ? withMember(one, key, undefined)
-      : { ...one, value: entries.filter((entry) => !isNamed(entry)) };
+    if (reset && tree.isListed) findings.noteDifference("resets-always-work", reset);
+    return reset !== undefined;
   };
-  return resets
-    .filter((reset) => reset.length > path.length && path.every((key, index) => reset[index] === key))
-    .reduce((result, reset) => without(result, reset, path.length), tree);
+  const { value } = tree;
+  // The long form of `extra_hosts` is a list of NAME=ADDRESS.
+  if (isList(value))
+    return {
+      ...tree,
+      value: value.filter(
+        (one) => typeof one.value !== "string" || !isRemoved(one.value.replace(/=.*/s, "")),
+      ),
+    };
+  if (!isMapping(value)) return tree;
+  const members = [...value].flatMap(([key, one]) => {
+    const inner = byKey.get(key);
+    return isRemoved(key) ? [] : [[key, inner ? without(one, inner, depth + 1, findings) : one] as const];
+  });
+  return { ...tree, value: new Map(members) };
 }
