@@ -54,7 +54,8 @@ export function theirAnswer(
   ];
   const { status, stdout, stderr, error } = spawnSync(program, args, {
     cwd,
-    env: { ...shell, HOME: process.env.HOME },
+    // These two settings of Go save a third of its time.
+    env: { ...shell, HOME: process.env.HOME, GOGC: "off", GOMAXPROCS: "1" },
     encoding: "utf8",
   });
   if (error !== undefined) throw error;

@@ -37,7 +37,7 @@ function removeFrom(members: Record<string, unknown>, [key = "", ...rest]: reado
   if (member === undefined) return;
   if (Array.isArray(member)) members[key] = member.filter((line) => !String(line).startsWith(`${rest[0]}=`));
   else if (rest.length > 0) removeFrom(member as Record<string, unknown>, rest);
-  if (rest.length === 0 || Object.keys(members[key] ?? {}).length === 0) delete members[key];
+  if (rest.length === 0 || Object.keys(members[key] ?? {}).length === 0) Reflect.deleteProperty(members, key);
 }
 
 function compare(seed: number): { outcome: Outcome; ours: Reading; theirs: unknown } {

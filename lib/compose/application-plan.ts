@@ -68,30 +68,24 @@ export function applicationPlan(
   others?: readonly string[],
 ): ApplicationPlan {
   validateProps(scope, props);
-  const { files = ["."], envFiles, profiles, services: options = {} } = props;
+  const { services: options = {} } = props;
   const applicationName = applicationNameOf(scope, props);
   const added = others ?? addedServices(applicationName);
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
-  const absolute = (file: string) => resolve(folder, file);
-  const composeFolder = folderOf(absolute(files[0] ?? "."));
-  const environment = environmentFiles(scope, folder, composeFolder);
-  validateFiles(scope, { files, envFiles: envFiles?.map(environment?.ownFile ?? String) }, absolute);
+  const { source, composeFolder } = sourceOf(scope, props, folder);
   const catalog = ImageCatalog.ofProject(scope);
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string, path?: Path) => found.hidden.hide(text, path);
-  const read = readApplication(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, added, environment },
-    found,
-  );
+  const read = readApplication({ ...source, added }, found);
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
   const settings = {
     applicationName,
     services: withJobs(withDefaultNetworks(options, props.routeCidrs), added),
     project: folder,
     catalog,
-    isOfOtherEnvironment: environment?.isOfOther,
+    isOfOtherEnvironment: source.environment?.isOfOther,
     ...fromCluster(props),
   };
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
@@ -107,10 +101,24 @@ export function applicationPlan(
     keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
-    envFile: environment?.ownFile(".env") ?? ".env",
+    envFile: source.environment?.ownFile(".env") ?? ".env",
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+/** @param folder of the project */
+function sourceOf(
+  scope: Construct,
+  { files = ["."], envFiles, profiles }: ComposeApplicationProps,
+  folder: string,
+) {
+  const absolute = (file: string) => resolve(folder, file);
+  const composeFolder = folderOf(absolute(files[0] ?? "."));
+  const environment = environmentFiles(scope, folder, composeFolder);
+  validateFiles(scope, { files, envFiles: envFiles?.map(environment?.ownFile ?? String) }, absolute);
+  const source = { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, environment };
+  return { source, composeFolder };
 }
 
 function folderOf(path: string): string {

@@ -14,7 +14,7 @@ import { BuiltFiles } from "./built-files";
 import { choiceLine } from "./kept-binds";
 import { mountObstacle } from "./mount-paths";
 import { mebibytes } from "./resources";
-import type { ComposeService } from "./service";
+import type { ComposeService, Properties } from "./service";
 import { type VolumeFolder, volumeFolders } from "./volume-folders";
 import { own } from "../reading/tree";
 import { statsOf } from "../../private/file-kind";
@@ -248,8 +248,15 @@ function anonymous(service: ComposeService, path: string, follows: boolean, repo
   return posix.join("services", service.name, path);
 }
 
-/** Folders in memory, from `tmpfs` and from mounts of that type. */
-export function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
+/** The folders in memory of a service. As in Docker, any mount at `/dev/shm` takes the place of `shm_size`. */
+export function memoryMountsOf(service: ComposeService, mounts: readonly PlannedMount[]): Properties {
+  const tmpfs = tmpfsOf(service);
+  const isReplaced = [...tmpfs, ...mounts].some(({ path }) => path === "/dev/shm");
+  return { tmpfs, sharedMemoryMiB: isReplaced ? undefined : mebibytes(service.keys.shm_size) };
+}
+
+/** From `tmpfs`, and from mounts of that type. */
+function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
   const { tmpfs = [], volumes = [] } = service.keys;
   const short = tmpfs.map((entry, index): TmpfsWithFlags => {
     const [written = "", text = ""] = entry.split(":");

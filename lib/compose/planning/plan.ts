@@ -15,7 +15,7 @@ import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-cat
 import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
 import { healthOf, loadSecOf, processOf } from "./process";
-import { ServiceMounts, tmpfsOf } from "./mounts";
+import { memoryMountsOf, ServiceMounts } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { withoutUnusedBuilds } from "./pull-policy";
@@ -97,18 +97,13 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS);
     reportNetwork(service, project);
-    const tmpfs = tmpfsOf(service);
     const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
-      tmpfs,
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
-      // As in Docker, a mount there takes the place of `shm_size`.
-      ...([...tmpfs, ...mounts.of(service)].some(({ path }) => path === "/dev/shm") && {
-        sharedMemoryMiB: undefined,
-      }),
+      ...memoryMountsOf(service, mounts.of(service)),
       ...namesOf(service, services),
       ...order.waitsOf(service),
       ...restartsOf(service, isJob),

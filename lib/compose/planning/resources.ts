@@ -31,7 +31,6 @@ export function sizeOf(service: ComposeService): Properties {
   return {
     cpus: cpus ? Math.max(cpus, LEAST_CPUS) : RESERVED.cpus,
     ...memory,
-    sharedMemoryMiB: mebibytes(keys.shm_size),
     ulimits: (keys.ulimits ?? options.ulimits) && { ...keys.ulimits, ...options.ulimits },
   };
 }
