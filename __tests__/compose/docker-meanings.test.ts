@@ -1,4 +1,5 @@
 /** Keys whose meaning under Docker is not the obvious one. */
+import { needsWrapper } from "../../lib/contracts/definition-format";
 import { withExtraHosts } from "../../machines/agent/start/hosts";
 import { declare, inspect, web } from "./application";
 
@@ -134,4 +135,12 @@ it.each([
   expect(warning).toEqual([
     expect.stringContaining(`step: ${key}: its profile is not active, and the command run cannot start it`),
   ]);
+});
+
+it.each([
+  ["/mnt", true],
+  ["/dev/shm", true],
+  ["/mnt/data", false],
+])("a whole volume at %s is mounted after those of Mesos: %s", (path, isLater) => {
+  expect(needsWrapper([{ container_path: path, host_path: "/data", mode: "RW" }])).toBe(isLater);
 });
