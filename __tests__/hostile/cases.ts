@@ -6,6 +6,7 @@ import {
   type ScalingGroupProps,
   type AptPackage,
   ArtifactSource,
+  BuildSecret,
   ConstructPaths,
   CostReport,
   FlowLogs,
@@ -1209,6 +1210,23 @@ export const TEXTS: Places<string> = {
   "WeaveNetworkProps.ipRange": {
     like: ["10.64.0.0/10"],
     put: (stack, ipRange) => cluster(stack, { weave: new WeaveNetwork(stack, "Weave", { ipRange }) }),
+  },
+  "FolderImageOptions.buildSecrets": {
+    like: ["id7"],
+    named: "image",
+    put: (stack, id) => built(stack, { buildSecrets: { [id]: BuildSecret.fromEnvironmentVariable("PATH") } }),
+  },
+  "BuildSecret.fromFile.path": {
+    like: ["token7"],
+    named: "image",
+    secret: true,
+    put: (stack, path) => built(stack, { buildSecrets: { a: BuildSecret.fromFile(path) } }),
+  },
+  "BuildSecret.fromEnvironmentVariable.name": {
+    like: ["TOKEN7"],
+    named: "image",
+    secret: true,
+    put: (stack, name) => built(stack, { buildSecrets: { a: BuildSecret.fromEnvironmentVariable(name) } }),
   },
 };
 
