@@ -5,6 +5,7 @@ import {
   entriesOf,
   find,
   isMapping,
+  lastOfEach,
   mapMembers,
   mapServices,
   membersOf,
@@ -37,17 +38,24 @@ export function afterLastFile(project: Tree, folder: string): Tree {
 export function withoutSpellings(project: Tree): Tree {
   return mapServices(project, (service) => {
     const files = find(service, "env_file");
-    const value = entriesOf(files).map((entry) => withMember(entry, "spelling", undefined));
+    const entries = entriesOf(files).map((entry) => withMember(entry, "spelling", undefined));
+    const value = lastOfEach(entries, (entry) => find(entry, "path")?.value);
     return files ? withMember(service, "env_file", { ...files, value }) : service;
   });
 }
 
-/** Compose refuses a dependency or a limit that a later file would complete. */
+/** Compose refuses an incomplete dependency, limit or restart policy, even if a later file completes it. */
 export function noteIncomplete(project: Tree, findings: Findings): void {
   for (const [name, service] of membersOf(find(project, "services"))) {
     const lacks = (key: string, needed: string) =>
       [...membersOf(find(service, key)).values()].some((one) => isMapping(one.value) && !find(one, needed));
-    if (lacks("depends_on", "condition") || lacks("ulimits", "soft") || lacks("ulimits", "hard"))
+    const policy = [...membersOf(find(service, "deploy", "restart_policy")).values()];
+    if (
+      policy.some(({ value }) => value === null) ||
+      lacks("depends_on", "condition") ||
+      lacks("ulimits", "soft") ||
+      lacks("ulimits", "hard")
+    )
       findings.noteDifference("missing-values", ["services", name]);
   }
 }
