@@ -117,6 +117,7 @@ function withDefaults(service: Json): Json {
     ...service,
     ...Object.fromEntries(SETS.map((key) => [key, sorted(service[key])])),
     env_file: undefined,
+    ports: (service.ports as Json[] | undefined)?.map((one) => ({ host_ip: "0.0.0.0", ...one })),
     entrypoint: isDeepStrictEqual(service.entrypoint, [""]) ? [] : service.entrypoint,
     labels: mapValues(service.labels as Json, (one) => one ?? ""),
     deploy: deploy && { ...deploy, labels: mapValues(deploy.labels as Json, (one) => one ?? "") },
