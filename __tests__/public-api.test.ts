@@ -157,6 +157,7 @@ describe("the public API", () => {
       "TaskLinkOptions",
       "RouteCertificate",
       "PathMatch",
+      "RouteRateLimit",
       "RouteRedirect",
       "TaskRoute",
       "ITaskRole",

@@ -1,0 +1,71 @@
+import { spawnSync } from "child_process";
+import { closeSync, existsSync, openSync, readFileSync, readSync } from "fs";
+import { attempt } from "../../../../lib/contracts/attempt";
+import type { Found, Query } from "../../../../lib/contracts/request-log";
+import { patternsOf, testOf } from "../conditions";
+import { Line } from "../line";
+import { Summary } from "../summary";
+import { listFiles, type LogFile } from "./log-files";
+
+/** A line may be written this long after its time, in milliseconds. */
+const LATE_MS = 60_000;
+
+/** Searches the log in a folder. */
+export function search(folder: string, query: Query): Found {
+  if (!existsSync(folder)) return { isOff: true };
+  const { tail, top, since = 0, until = Infinity } = query;
+  const [lines, summary] = [[] as string[], new Summary(top)];
+  const [isMeant, patterns] = [testOf(query), patternsOf(query)];
+  const files = listFiles(folder).filter(
+    ({ begin, end }) => end > since - LATE_MS && begin < until + LATE_MS,
+  );
+  for (const file of files.reverse()) {
+    if (lines.length === tail) break;
+    const line = new Line(candidates(file, patterns));
+    while (lines.length !== tail && line.back()) {
+      if (!isMeant(line)) continue;
+      if (tail === undefined) summary.add(line);
+      else lines.push(line.text);
+    }
+  }
+  return tail === undefined ? { summary: summary.result } : { lines: lines.reverse() };
+}
+
+/** grep sorts most lines out far sooner than we could read them. A file may be deleted at any time. */
+function candidates({ path, bytes }: LogFile, patterns: readonly string[]): string {
+  if (patterns.length === 0) return attempt(() => readFileSync(path, "latin1")) ?? "";
+  const { stdout, stderr, status, error } = spawnSync(
+    "grep",
+    ["--text", "--extended-regexp", ...patterns.map((one) => `--regexp=${one}`), path],
+    { env: { PATH: process.env.PATH, LC_ALL: "C" }, maxBuffer: bytes + 2 ** 26, encoding: "latin1" },
+  );
+  if (status !== 0 && status !== 1 && existsSync(path)) throw error ?? new Error(stderr.trim());
+  return stdout;
+}
+
+/** Returns a function that gives the matching lines that were written since its last call, or since this one. */
+export function newLines(folder: string, query: Query): () => string[] {
+  const isMeant = testOf(query);
+  let read = new Map(listFiles(folder).map(({ path, bytes }) => [path, bytes]));
+  return () => {
+    const before = read;
+    read = new Map();
+    return listFiles(folder).flatMap(({ path, bytes }) => {
+      const from = before.get(path) ?? 0;
+      const text = bytes > from ? (attempt(() => readPart(path, from, bytes)) ?? "") : "";
+      const [line, lines] = [new Line(text), [] as string[]];
+      read.set(path, from + text.lastIndexOf("\n") + 1);
+      while (line.back()) if (isMeant(line)) lines.push(line.text);
+      return lines.reverse();
+    });
+  };
+}
+
+function readPart(path: string, from: number, to: number): string {
+  const [descriptor, buffer] = [openSync(path, "r"), Buffer.alloc(to - from)];
+  try {
+    return buffer.toString("latin1", 0, readSync(descriptor, buffer, 0, buffer.length, from));
+  } finally {
+    closeSync(descriptor);
+  }
+}
