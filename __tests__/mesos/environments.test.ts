@@ -411,6 +411,12 @@ configs:
     expect(() => declare("staging", secretsOf("production", ""))).toThrow(/no file ".*\/\.env\.staging"/);
   });
 
+  it("names its own file for a variable that is missing", () => {
+    expect(() => declare("pr-7", { ...secretsOf("pr", ".pr"), ".env.pr": "" })).toThrow(
+      /PASSWORD needs a value; set it in \.env\.pr/,
+    );
+  });
+
   it("needs its own copy of an optional env_file that production has", () => {
     const compose = "services: { web: { build: ., env_file: [{ path: web.env, required: false }] } }";
 

@@ -29,7 +29,10 @@ export const wholeNumber: Parser<number> = numberParser("a whole number", /^\d{1
 export const portNumber: Parser<number> = numberParser("a port, from 1 to 65535", /^\d{1,5}$/, 1, 65_535);
 
 /** Returns seconds since 1970. */
-export const pastTime: Parser<number> = parser("a time, like 90m, 2h, 1d or 2026-12-21T10:00", readPastTime);
+export const pastTime: Parser<number> = parser(
+  "a time, like 90m, 2h, 1d, 14:05 or 2026-12-21T10:00",
+  readPastTime,
+);
 
 /** Makes a parser that gathers the values of an option that may be repeated. */
 export function repeated<T>(read: Parser<T>): (text: string, earlier?: readonly T[]) => T[] {

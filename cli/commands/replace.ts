@@ -6,6 +6,7 @@ import { skipSynthOption, withEditsOption } from "../command-line/deploy-options
 import { MachineStack } from "../deploy/machines/machine-stack";
 import type { EditOptions } from "../deploy/machines/other-edits";
 import { isMaster, type NamedMachine } from "../../client/cluster/machines/outdated";
+import { refuseOlderCommits } from "../deploy/planned-commits";
 import { replaceMachines } from "../deploy/machines/replace-machines";
 import type { SynthOptions } from "../../client/stacks/current-stacks";
 import { StackRunner } from "../../client/terraform/stack-runner";
@@ -70,6 +71,7 @@ async function replace(
         `${folders}to go on, add --accept`,
     );
   }
+  await refuseOlderCommits(project.folder, cluster);
   print(`replacing ${machines.map(({ name }) => name).join(" and ")}`);
   await replaceMachines(project, stack, machines, accept);
   print(`done; to see the services start, run: npx ${COMMAND} status`);

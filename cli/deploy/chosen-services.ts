@@ -1,9 +1,9 @@
 import { fullName, membersOf, type Named } from "../../client/cluster/service-names";
 import { composeServices, type Template } from "../../client/stacks/template";
 import { readManifest } from "../../client/stacks/manifest";
-import { readStack, stackFolder, stackNamed } from "../../client/stacks/stack-files";
+import { projectEnvironments, readStack, stackFolder, stackNamed } from "../../client/stacks/stack-files";
 import { COMMAND } from "../../client/terminal/print";
-import { matches } from "./chosen-stacks";
+import { environmentsText, matches } from "./chosen-stacks";
 import { resourcesOf } from "./summary/changes";
 import { tasksOf } from "./summary/tasks";
 
@@ -26,7 +26,8 @@ interface Declared extends Named {
 export function readChoice(names: readonly string[]): Choice {
   const stacks = readManifest(process.cwd()).map(({ name }) => name);
   const meant = names.map((name) => name.replace(/^[^/]+/, (stack) => stackNamed(process.cwd(), stack)));
-  return choiceOf(meant, stacks, (stack) => readStack(stackFolder(process.cwd(), stack)));
+  const templateOf = (stack: string) => readStack(stackFolder(process.cwd(), stack));
+  return choiceOf(meant, stacks, templateOf, projectEnvironments(process.cwd())?.names);
 }
 
 /**
@@ -38,6 +39,7 @@ export function choiceOf(
   names: readonly string[],
   stacks: readonly string[],
   templateOf: (stack: string) => Template,
+  environments: readonly string[] = [],
 ): Choice {
   const whole = names.filter((name) => name.includes("*") || stacks.includes(name));
   const declared =
@@ -54,7 +56,10 @@ export function choiceOf(
     const members = membersOf(short, known);
     const name = members.length > 0 ? short : fullName(short, known);
     if (name === undefined)
-      throw new Error(inactiveName(short, stacks.map(templateOf)) ?? unknownName(typed, stacks, declared));
+      throw new Error(
+        inactiveName(short, stacks.map(templateOf)) ??
+          unknownName(typed, stacks, declared) + environmentsText(environments),
+      );
     const meant = members.length > 0 ? members : known.filter(({ service }) => service === name);
     const choices = new Set(meant.map(({ stack }) => `${stack}/${short}`));
     if (choices.size > 1) throw new Error(`several stacks have ${name}; name ${[...choices].join(" or ")}`);

@@ -6,6 +6,7 @@ import { COMMAND } from "../../client/terminal/print";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { refuseApplication } from "./chosen-services";
 import { dependentsOf, UnknownStack } from "./chosen-stacks";
+import { commandLine } from "./failure";
 import { moveStates } from "./move-states";
 import { inSession, type Session } from "./session";
 import { refuseDeployedEnvironments } from "./shared-cluster";
@@ -17,7 +18,7 @@ import type { PlannedStack, StackRunner } from "../../client/terraform/stack-run
  * @param names of the stacks; none means all of the program. One that has left the program needs its full name.
  */
 export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
-  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${COMMAND} destroy again`;
+  const afterStop = `stopped; Terraform has written its state. To continue, run ${commandLine(names, options, "destroy")} again`;
   const stacks = names.map((name) => stackNamed(process.cwd(), name));
   await inSession(names, { ...options, stacks, takesRemoved: true }, afterStop, async (session) => {
     const { signal } = session.stop;

@@ -1,11 +1,18 @@
 /** Compares the commits of a checkout with the live ones, for a plan that changes something. */
-import { clusterOf } from "../../client/cluster/deployed-cluster";
+import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../client/cluster/launcher";
 import { type ClusterOutput, ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
-import { inMemory, readCheckout, repositoriesOf } from "../../client/cluster/releases/checkout";
+import {
+  type Checkout,
+  inMemory,
+  type Memo,
+  readCheckout,
+  repositoriesOf,
+} from "../../client/cluster/releases/checkout";
 import { judgeCommits } from "../../client/cluster/releases/older-commit";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
-import { stepInput } from "../../client/stacks/template";
+import { readProject, stackFolder } from "../../client/stacks/stack-files";
+import { type Block, stepInput } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Sources } from "../../lib/contracts/release-format";
 import type { LiveCommits } from "../../lib/contracts/requests/releases";
@@ -39,9 +46,8 @@ export async function plannedCommits(
   const parts: PlannedCommits[] = [];
   // A plan that leaves changes pending lacks the resource `Release`, which depends on them.
   for (const { address, block, cluster } of resourcesOf(template)) {
-    const sources = stepInput(block, "record-release")?.sources;
-    const checkout = sources && readCheckout(folder, unescaped(sources), memo);
-    if (checkout === undefined || repositoriesOf(checkout).length === 0) continue;
+    const checkout = checkoutIn(block, folder, memo);
+    if (checkout === undefined) continue;
     const leaving = tasksOf(changes).leaving.filter(({ teardown }) => teardown.cluster === cluster);
     const isComplete = changes.some((one) => one.address === address);
     const own = [...checkout.tasks.keys()].filter(
@@ -70,6 +76,29 @@ export async function plannedCommits(
   };
 }
 
+/**
+ * The same check for a command that applies the stacks in several steps, before the first one.
+ *
+ * @throws Error if the commit of a stack is older than the live one
+ */
+export async function refuseOlderCommits(project: string, cluster: DeployedCluster): Promise<void> {
+  const memo = inMemory();
+  for (const [name, template] of readProject(project))
+    for (const { block } of resourcesOf(template)) {
+      const checkout = checkoutIn(block, stackFolder(project, name), memo);
+      if (checkout === undefined) continue;
+      const { refusal } = judgeCommits(checkout, await liveCommitsOn(cluster, [...checkout.tasks.keys()]));
+      if (refusal !== undefined) throw new Error(refusal);
+    }
+}
+
+/** Undefined unless the block is that of the resource `Release`, and one of its folders is in git. */
+function checkoutIn(block: Block | undefined, folder: string, memo: Memo): Checkout | undefined {
+  const sources = stepInput(block, "record-release")?.sources;
+  const checkout = sources && readCheckout(folder, unescaped(sources), memo);
+  return checkout && repositoriesOf(checkout).length > 0 ? checkout : undefined;
+}
+
 /** The texts in a stack are templates. */
 function unescaped({ project, folders }: Sources): Sources {
   const plain = (text: string): string => text.replace(/([$%])\1\{/g, "$1{");
@@ -84,9 +113,12 @@ async function askLiveCommits(
   names: readonly string[],
 ): Promise<LiveCommits[]> {
   try {
-    const masters = mastersOf(await withKeyAgents(clusterOf(output, folder)));
-    return (await masters.each("live-commits", { names })).flatMap(({ result }) => result ?? []);
+    return await liveCommitsOn(await withKeyAgents(clusterOf(output, folder)), names);
   } catch {
     return [];
   }
+}
+
+async function liveCommitsOn(cluster: DeployedCluster, names: readonly string[]): Promise<LiveCommits[]> {
+  return (await mastersOf(cluster).each("live-commits", { names })).flatMap(({ result }) => result ?? []);
 }

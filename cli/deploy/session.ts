@@ -2,7 +2,7 @@ import { StateCopies } from "../../client/cluster/state-copy";
 import { openCopies } from "../../client/cluster/state-copy/current-states";
 import { bringBack, setAside } from "../../client/stacks/known-stacks";
 import { type ListedStack, readManifest } from "../../client/stacks/manifest";
-import { stackFolder } from "../../client/stacks/stack-files";
+import { projectEnvironments, stackFolder } from "../../client/stacks/stack-files";
 import { progress } from "../../client/terminal/print";
 import { isMereInterrupt, SafeStop } from "../../client/terraform/safe-stop";
 import { chosenStacks } from "./chosen-stacks";
@@ -78,7 +78,7 @@ export async function inSession(
       ({ name, canDestroy }) => options.takesRemoved && canDestroy && names.includes(name),
     );
     for (const stack of removed) if (!named.includes(stack)) stack.notice.forEach(progress);
-    const chosen = chosenStacks(all, options.stacks ?? names, named);
+    const chosen = chosenStacks(all, options.stacks ?? names, named, projectEnvironments(project)?.names);
     const chosenNames = chosen.map(({ name }) => name);
     copies = new StateCopies(project, chosenNames, options);
     await openCopies(copies, options.onlyPlans ? "plan" : "change", options);

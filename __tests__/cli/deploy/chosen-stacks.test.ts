@@ -23,6 +23,10 @@ describe("the stacks of a command", () => {
     );
   });
 
+  it("are not all that the error for a mistyped name lists", () => {
+    expect(() => chosenStacks(ALL, ["stagin"], [], ["staging", "pr-*"])).toThrow("production, staging, pr-*");
+  });
+
   it("have dependents, also through other stacks", () => {
     expect(dependentsOf(ALL, chosenStacks(ALL, ["net", "app.a"])).map(({ name }) => name)).toEqual([
       "mesos",

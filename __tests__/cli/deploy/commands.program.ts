@@ -175,6 +175,13 @@ describe("our own commands", () => {
     expect(take(record)).toEqual(["destroy app tiny-blue", "create app tiny-black s1"]);
   });
 
+  it("continue an interrupted destroy with its own stacks, and not with all", async () => {
+    const { code, output } = await answer("destroy app --skip-synth", "\x03");
+
+    expect([code, take(record)]).toEqual([130, []]);
+    expect(output).toContain("run npx cdktf-mesos destroy app again");
+  });
+
   it("keep a workspace apart", async () => {
     const env = { TF_WORKSPACE: "test" };
 

@@ -1,16 +1,23 @@
 import { stackPart } from "../../../cli/deploy/part/stack-part";
 import { blockOf } from "../../../cli/deploy/part/dependencies";
-import { plannedCommits } from "../../../cli/deploy/planned-commits";
+import { plannedCommits, refuseOlderCommits } from "../../../cli/deploy/planned-commits";
 import { changesOf } from "../../../cli/deploy/summary/changes";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
+import { mastersOf } from "../../../client/cluster/launcher";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { readRepository, workTreeOf } from "../../../client/cluster/releases/repository";
+import { readProject } from "../../../client/stacks/stack-files";
 import { MesosTask } from "../../../lib";
 import { commitOf } from "../../support/commits";
 import { importedCluster } from "../../support/stacks";
 import { planOf, synthesized } from "./summary/plans";
 
 jest.mock("../../../client/cluster/releases/repository");
+jest.mock("../../../client/cluster/launcher");
+jest.mock("../../../client/stacks/stack-files", () => ({
+  ...jest.requireActual<object>("../../../client/stacks/stack-files"),
+  readProject: jest.fn(),
+}));
 jest.mock("../../../client/cluster/outputs/cluster-outputs");
 
 const stackWith = (image: string) =>
@@ -19,12 +26,22 @@ const stackWith = (image: string) =>
     for (const taskName of ["web", "worker"]) new MesosTask(stack, taskName, { cluster, taskName, image });
   });
 
-/** Plans an edit of both services in a clone at commit 1, while one of them runs commit 2. */
-async function refusalOf(deployed: readonly string[], newer: string): Promise<string | undefined> {
-  const [commit, live] = [commitOf(1), commitOf(2)];
+const [commit, live] = [commitOf(1), commitOf(2)];
+
+beforeEach(() => {
   const ancestry = { id: commit.id, ancestors: [], isShallow: false };
   jest.mocked(workTreeOf).mockReturnValue("/clone");
   jest.mocked(readRepository).mockReturnValue({ folder: "/clone", commit, ancestry });
+});
+
+function liveCommits(names: readonly string[], newer: string) {
+  const task = { name: newer, time: 2, commit: live, action: "deploy", release: "2" };
+  const older = { [live.id]: [commit.id.slice(0, 12)] };
+  return { tasks: names.includes(newer) ? [task] : [], older, returned: [] };
+}
+
+/** Plans an edit of both services in a clone at commit 1, while one of them runs commit 2. */
+async function refusalOf(deployed: readonly string[], newer: string): Promise<string | undefined> {
   const whole = planOf(stackWith("nginx:1.27"), stackWith("nginx:1.26"));
   const changes = changesOf(whole.plan, whole.template);
   const tasks = tasksOf(changes);
@@ -37,12 +54,10 @@ async function refusalOf(deployed: readonly string[], newer: string): Promise<st
     ),
     output_changes: { cluster: { actions: ["no-op"], before: {} } },
   };
-  const task = { name: newer, time: 2, commit: live, action: "deploy", release: "2" };
-  const older = { [live.id]: [commit.id.slice(0, 12)] };
   const commits = await plannedCommits(
     { name: "test", folder: ".", lines: [], plan, template },
     included,
-    async (_, __, names) => [{ tasks: names.includes(newer) ? [task] : [], older, returned: [] }],
+    async (_, __, names) => [liveCommits(names, newer)],
   );
   expect(commits?.commits).toMatchObject([commit]);
   return commits?.refusal;
@@ -58,4 +73,20 @@ it("refuses it for one service, although the changes of another stay pending", a
 
 it("accepts it if only a service that is left out is newer", async () => {
   expect(await refusalOf(["web"], "worker")).toBeUndefined();
+});
+
+it("refuses it before any plan, for commands that change machines", async () => {
+  const { template } = planOf(stackWith("nginx:1.27"), stackWith("nginx:1.27"));
+  jest.mocked(readProject).mockReturnValue(new Map([["test", template]]));
+  const check = (newer: string) => {
+    const each = async (_: string, { names }: { names: string[] }) => [
+      { error: new Error("lost") },
+      { result: liveCommits(names, newer) },
+    ];
+    jest.mocked(mastersOf).mockReturnValue({ each } as never);
+    return refuseOlderCommits(".", {} as never);
+  };
+
+  await expect(check("worker")).rejects.toThrow("2222222");
+  await expect(check("of-another-project")).resolves.toBeUndefined();
 });

@@ -6,6 +6,7 @@ import { nodeNames } from "../../../client/cluster/nodes";
 import { applyPlan, confirm, showPlan } from "../../deploy/apply";
 import { deployStacks } from "../../deploy/deploy";
 import { commandLine } from "../../deploy/failure";
+import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { inSession, type Session } from "../../deploy/session";
 import type { Change } from "../../deploy/summary/changes";
 import { checkOldRecovery, oldFormatMarks, type OldRecovery } from "../../migration/old-commands-recover";
@@ -77,6 +78,8 @@ class Recovery {
     const kept = (cluster.volumes ?? []).filter((one) => !lost.includes(one) && !blank.includes(one.host));
     if (hasBegun) await startRestored(cluster, kept, launchers);
     if (blank.length + lost.length + adopted.length > 0) {
+      const masters = cluster.masters.filter((host) => launchers.includes(host));
+      await refuseOlderCommits(session.project, { ...cluster, masters });
       if (!options.allowUnset)
         for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
       const living = answers.flatMap(({ host, kind }) => (kind === "node" ? host : []));

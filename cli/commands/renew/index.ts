@@ -8,6 +8,7 @@ import { MachineStack } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../../client/cluster/machines/outdated";
+import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-machines";
 import { refreshAdvice } from "../../../client/cluster/machines/scaling-groups";
 import { askReplicas, isHealthy, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
@@ -98,6 +99,8 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   if (!options.quiet && todo.length + found.length + waiting.length + stack.groups.length === 0)
     print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
+  // A reboot takes nothing from the program.
+  if (todo.length + hosts.length > 0) await refuseOlderCommits(project.folder, deployed);
   const replicas = await untilHealthy(project);
   const replace = async (next: readonly OutdatedMachine[], outlook: string) => {
     print(`replacing ${next.map(({ name }) => name).join(" and ")}; ${outlook}`);

@@ -12,11 +12,14 @@ const READS: readonly RequestName[] = [
   "is-leading",
   "job-log",
   "jobs",
+  "live-commits",
   "pins",
+  "releases",
   "service-log",
   "start-log",
   "status",
   "usage",
+  "volume-uses",
 ];
 const isRead = (request: RequestName): boolean => READS.includes(request);
 

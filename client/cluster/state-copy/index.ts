@@ -74,8 +74,9 @@ export class StateCopies {
     for (const cluster of this.clusters) await this.connect(cluster, purpose, writes);
     this.warnOfSilence(purpose);
     this.warnOfOtherName();
-    this.checkFirstFetch(stacks);
     let hasFetched = false;
+    for (const stack of stacks) if (await stack.forgetClosed()) hasFetched = true;
+    this.checkFirstFetch(stacks);
     for (const stack of stacks) {
       if (isForced()) stack.force();
       if (stack.obstacle !== undefined && purpose !== "read") throw new Error(stack.obstacle);
@@ -117,9 +118,7 @@ export class StateCopies {
 
   /** Removes the empty state of a destroyed stack, here and on the masters. */
   public async forget(name: string): Promise<void> {
-    const stack = this.stacks.find(({ local }) => local.stack === name && local.isLocal);
-    await stack?.drop();
-    stack?.local.remove();
+    await this.stacks.find(({ local }) => local.stack === name && local.isLocal)?.close();
   }
 
   /** Releases the lock. */

@@ -17,6 +17,8 @@ interface Fields {
   /** The fields of a damaged copy may be empty. */
   copy: "key" | "revision" | "lineage" | "serial" | "digest" | "content";
   mark: "key" | "token" | "lineage" | "serial" | "who";
+  /** Those of the states of destroyed previews, with spaces between them. */
+  closed: "lineages";
   // Results
   kept: never;
   same: never;

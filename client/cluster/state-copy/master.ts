@@ -52,6 +52,11 @@ export class Master {
     return this.fact("secret")?.line;
   }
 
+  /** The lineages of the states of destroyed previews. */
+  public get closed(): string[] {
+    return this.fact("closed")?.lineages.split(" ").filter(Boolean) ?? [];
+  }
+
   public kept(key: string): Kept {
     const [header, mark] = [this.fact("copy", key), this.fact("mark", key)];
     const { revision, lineage = "", serial, digest, content = "" } = header ?? {};

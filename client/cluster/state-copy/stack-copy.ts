@@ -8,7 +8,7 @@ import { ownName } from "./holder";
 import type { LocalCopy } from "./local-copy";
 import { writePrivately } from "./notes";
 import type { Master } from "./master";
-import { canRepair, compare, hasResult, type Newest, newest, NO_LINEAGE } from "./rules";
+import { canRepair, compare, hasResult, type Kept, type Newest, newest, NO_LINEAGE } from "./rules";
 
 const FORCE = `npx ${COMMAND} deploy --force-state`;
 
@@ -107,6 +107,35 @@ export class StackCopy {
       if (Object.values(master.kept(key)).some(Boolean)) await master.change(["drop", key]);
   }
 
+  /** Removes the empty state of a destroyed preview everywhere. The masters remember its lineage, because other clones still have it. */
+  public async close(): Promise<void> {
+    const { lineage } = this.local.read().state ?? {};
+    if (lineage === undefined) await this.drop();
+    else for (const master of this.masters()) await master.change(["drop", this.local.key, lineage]);
+    this.local.remove();
+  }
+
+  /**
+   * Removes a state that another folder has closed: here, and under the lock also on the masters that have missed it.
+   *
+   * @returns whether the local state is gone
+   */
+  public async forgetClosed(): Promise<boolean> {
+    const [{ key, stack }, { state, text }] = [this.local, this.local.read()];
+    for (const master of this.masters().filter(({ isHeld }) => isHeld)) {
+      const lineage = lineageOf(master.kept(key));
+      if (this.isClosed(lineage)) await master.change(["drop", key, lineage]);
+    }
+    if (!this.isClosed(state?.lineage)) return false;
+    progress(`${stack}: was destroyed from another folder; moved its state to ${this.local.backUp(text)}`);
+    this.local.remove();
+    return true;
+  }
+
+  private isClosed(lineage = ""): boolean {
+    return this.masters().some(({ closed }) => closed.includes(lineage));
+  }
+
   private async upload(): Promise<boolean> {
     const [{ copy, revision: seen }, local, { key, isBusy }] = [this.newest, this.local.read(), this.local];
     const [{ state, synced, text }, relation] = [local, compare(local, copy)];
@@ -140,7 +169,8 @@ export class StackCopy {
 
   /** The sum of what the masters keep. */
   public get newest(): Newest {
-    return newest(this.masters().map((one) => one.kept(this.local.key)));
+    const all = this.masters().map((one) => one.kept(this.local.key));
+    return newest(all.filter((one) => !this.isClosed(lineageOf(one))));
   }
 
   /** A whole copy that is older than a damaged one never replaces the newest state. */
@@ -156,6 +186,10 @@ export class StackCopy {
     );
     return isLive && this.newest.copy === undefined && this.local.read().state?.isStub !== false;
   }
+}
+
+function lineageOf({ copy, mark }: Kept): string {
+  return (copy ?? mark)?.lineage ?? NO_LINEAGE;
 }
 
 /** The problems of masters, in one line. */

@@ -1,3 +1,4 @@
+import { groupOf, PRODUCTION } from "../../contracts/environment-format";
 import type { Budget } from "./budget";
 import { type Findings, Unreadable } from "./findings";
 import { isList, isMapping, type Path, type Place, type Tree } from "./tree";
@@ -132,9 +133,15 @@ export class Template {
       );
     const reason = this.source.slice(start, this.position - 1);
     throw new Unreadable(
-      `the variable ${name} needs a value${reason && ` (${reason})`}; set it in .env`,
+      `the variable ${name} needs a value${reason && ` (${reason})`}; set it in ${this.envFile}`,
       this.at,
     );
+  }
+
+  /** Another environment never reads production's file. */
+  private get envFile(): string {
+    const { name = PRODUCTION } = this.reading.environment ?? {};
+    return name === PRODUCTION ? ".env" : `.env.${groupOf(name)}`;
   }
 
   /** Notes that the text depends on a variable, and returns its name. */
@@ -159,7 +166,7 @@ export class Template {
         this.at,
         [],
         this.key === undefined
-          ? `the variable ${name} is not set, so it is empty; set it in .env`
+          ? `the variable ${name} is not set, so it is empty; set it in ${this.envFile}`
           : `the value of ${this.key} has a $ before a name that is not set, so that part is left out; ${QUOTE}`,
       );
     if (value === undefined) this.unset.set(name, this.shown(name));

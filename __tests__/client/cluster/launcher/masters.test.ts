@@ -82,6 +82,17 @@ describe("sessions", () => {
     expect(sent).not.toContain("ping");
   });
 
+  it.each(["releases", "live-commits", "volume-uses"] as const)(
+    "send %s without waiting",
+    async (request) => {
+      const { sent, ask } = byHand();
+      void ask("a", request, { names: [] });
+      await nextTurn();
+
+      expect(sent).toEqual([request]);
+    },
+  );
+
   it("send no change before the launcher is ready", async () => {
     const { sent, channels, ask } = byHand();
     const asked = ask("a", "pause", { name: "web" });

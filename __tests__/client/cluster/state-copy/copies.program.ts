@@ -161,6 +161,43 @@ it("forgets the hash of the passwords only once all masters are blank", async ()
   expect(fs.readdirSync(join(root, "a/.cluster-secrets"))).toEqual(["home-2-0123abcd.hash"]);
 });
 
+describe("the state of a closed preview", () => {
+  const copiesOn = (host: string) =>
+    fs.readdirSync(join(root, host, STATES)).filter((one) => /shop/.test(one));
+  const close = () => command("a", "change", (copies) => copies.forget("shop"));
+  const preview = (lineage: string) => stateText(7).replace('"l"', `"${lineage}"`);
+
+  beforeEach(async () => {
+    write("a/shop.tfstate", preview("first"));
+    await command("a");
+    await command("b");
+  });
+
+  it("does not come back from another clone, or from a master that was down", async () => {
+    write(`${HOSTS[0]}/down`);
+    await close();
+    fs.rmSync(join(root, HOSTS[0], "down"));
+
+    await command("b");
+
+    expect(HOSTS.flatMap(copiesOn)).toEqual([]);
+    expect(fs.readdirSync(join(root, "b")).filter((one) => /shop/.test(one))).toEqual([
+      expect.stringMatching(/\.backup$/),
+    ]);
+    expect(read("b/mesos.tfstate")).toBe(stateText(1));
+  });
+
+  it("gives way to that of a new preview of its name", async () => {
+    await close();
+    write("a/shop.tfstate", preview("second"));
+    await command("a");
+
+    await command("b", "plan");
+
+    expect(read("b/shop.tfstate")).toBe(preview("second"));
+  });
+});
+
 describe("a folder without a state", () => {
   function writeServices(stack: string, ...names: string[]): void {
     const state = JSON.parse(stateText(1)) as { resources: object[] };
@@ -471,6 +508,12 @@ describe("a plain apply", () => {
 
     fs.rmSync(join(root, "a/mesos.tfstate.refused"));
     expect(begin("a", 9)).toBe("");
+  });
+
+  it("is refused with the state of a closed preview", async () => {
+    await command("a", "change", (copies) => copies.forget("mesos"));
+
+    expect(begin("b", 1)).toContain("is older than the masters' copy");
   });
 
   it("does not replace the copy by a state from which it has dropped the cluster", async () => {
