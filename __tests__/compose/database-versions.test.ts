@@ -1,5 +1,6 @@
 import { checkPulledDatabases } from "../../cli/deploy/pulled-databases";
 import { refuseLostData } from "../../cli/deploy/kept-data";
+import { plannedCommits } from "../../cli/deploy/planned-commits";
 import { resourcesOf } from "../../cli/deploy/summary/changes";
 import { type ComposeApplicationProps, MesosTask, type MesosTaskProps, TaskImage } from "../../lib";
 import { knownServices, RECORD_KEY, recordText, type ServiceData } from "../../lib/contracts/data-losses";
@@ -12,6 +13,8 @@ import { testCluster } from "../support/stacks";
 import { declare } from "./application";
 import { withKnownImages } from "./known-images";
 import { writeProject } from "./projects";
+
+jest.mock("../../cli/deploy/planned-commits");
 
 const [HOME, DATA] = ["/var/lib/postgresql", "/var/lib/postgresql/data"];
 const DIGEST = `sha256:${"a".repeat(64)}`;
@@ -176,6 +179,12 @@ describe("the plan of a task", () => {
       ...planOf(stackWith(from, DATA, props), stackWith(to, DATA, props)),
     });
   const builtFrom = (base: string) => TaskImage.fromFolder(writeProject({ Dockerfile: `FROM ${base}\n` }));
+
+  it("is refused for its commit instead, if the clone is behind", async () => {
+    jest.mocked(plannedCommits).mockResolvedValueOnce({ commits: [], warnings: [], refusal: "older" });
+
+    await expect(refusal("postgres:17", "postgres:15")).rejects.toThrow(/^older$/);
+  });
 
   it("is refused, also for an image from a folder, or without a lookup", async () => {
     await expect(refusal("postgres:15", "postgres:17")).rejects.toThrow(

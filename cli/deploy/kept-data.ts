@@ -15,6 +15,7 @@ import {
 } from "../../lib/contracts/data-losses";
 import { databaseOf } from "../../lib/contracts/database-images";
 import { refuseVersions, versionChanges } from "../../lib/contracts/database-versions";
+import { plannedCommits } from "./planned-commits";
 import { changesOf } from "./summary/changes";
 import { type DataRecords, dataRecordsOf } from "./summary/data-records";
 import type { Answers } from "./summary/declarations";
@@ -30,13 +31,21 @@ export async function refuseLostData(
   isDeployed: IsDeployed = () => true,
 ): Promise<void> {
   const records = await completeRecords(planned, askMasters, isDeployed);
-  refuseVersions(
-    records.flatMap(({ cluster, before, after, known }) =>
-      versionChanges(before, after, known).filter(({ service }) => isDeployed(service.task, cluster)),
-    ),
-  );
-  const losses = lossesIn(records, isDeployed);
-  if (losses.length > 0) throw new Error(lossText(losses));
+  try {
+    refuseVersions(
+      records.flatMap(({ cluster, before, after, known }) =>
+        versionChanges(before, after, known).filter(({ service }) => isDeployed(service.task, cluster)),
+      ),
+    );
+    const losses = lossesIn(records, isDeployed);
+    if (losses.length > 0) throw new Error(lossText(losses));
+  } catch (error) {
+    // A clone that is behind needs git pull, and not the advice to give up a colleague's data.
+    const { refusal, warnings = [] } = (await plannedCommits(planned, [])) ?? {};
+    throw new Error(
+      refusal ?? [...warnings.map((one) => `WARNING: ${one}`), (error as Error).message].join("\n"),
+    );
+  }
 }
 
 /** Whether a stack records where its tasks and Compose services keep their data. */

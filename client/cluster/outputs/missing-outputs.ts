@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { BACKEND_RECORD, dataFolder, selectedWorkspace } from "../../stacks/data-folder";
-import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
+import { hasStack, projectEnvironments, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { NotDeployed } from "../not-deployed";
 import { hasCluster } from "./cluster-outputs";
@@ -48,7 +48,8 @@ function fixFor(
   configuration: Template | undefined,
   { status, printed }: FailedRead,
 ): string {
-  const others = stackNames(project).filter((name) => name !== stack);
+  const { names = [] } = projectEnvironments(project) ?? {};
+  const others = [...stackNames(project), ...names].filter((name) => name !== stack);
   if (configuration === undefined) {
     if (others.length > 0) return `set --stack to the stack with the cluster: ${others.join(", ")}`;
     return existsSync(join(project, "cdktf.json"))

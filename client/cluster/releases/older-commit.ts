@@ -9,7 +9,7 @@ import {
 import type { LiveCommits } from "../../../lib/contracts/requests/releases";
 import { localTime } from "../../terminal/past-time";
 import { printable } from "../../terminal/text";
-import { type Checkout, repositoriesOf } from "./checkout";
+import { type Checkout, newSignature, repositoriesOf } from "./checkout";
 import { type Relation, relationTo, type Repository } from "./repository";
 
 /** A live commit, and the repository whose commit would take its place. */
@@ -98,6 +98,14 @@ function refusalText(refused: readonly Succession[]): string {
 function warningOf(one: Succession): string | undefined {
   const own = commitWord(one.repository.commit);
   if (one.relation === "older") return `${own} is older than the live commit ${liveText(one)}`;
+  if (mayUndoEdits(one))
+    return `the live commit ${liveText(one)} had uncommitted changes, which this deploy may undo; have them committed, and run git pull`;
   if (one.relation !== "apart") return undefined;
   return `${own} does not contain the live commit ${liveText(one)}; unless you have rebased it or mean to switch branches, run git pull first`;
+}
+
+/** A colleague has deployed before committing, so the same commit is in fact behind. Any untracked file counts, so that is no refusal. */
+function mayUndoEdits({ repository, live, task }: Succession): boolean {
+  if (!live.isDirty || live.id !== repository.commit.id || task.action !== "deploy") return false;
+  return task.person !== newSignature(repository.folder).person;
 }

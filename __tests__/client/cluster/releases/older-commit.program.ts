@@ -69,6 +69,15 @@ afterEach(() =>
   ),
 );
 
+it("warns before it undoes the uncommitted changes of a colleague, but not one's own", async () => {
+  fs.writeFileSync(join(root, "main/edit"), "");
+  process.env[PERSON_VARIABLE] = "a@example.com";
+  expect([await deploy("main"), await deploy("main")]).toEqual(["deployed", "deployed"]);
+
+  process.env[PERSON_VARIABLE] = "b@example.com";
+  expect([await deploy("behind"), await deploy("behind")]).toEqual(["warned", "deployed"]);
+});
+
 describe("a clone that is two commits behind", () => {
   beforeEach(() => commit("main", 2));
 
