@@ -1,5 +1,6 @@
 /** The follower with the real nftables, conntrack and ss. */
 import { followAddresses } from "../../../machines/agent/addresses/follower";
+import { runInEach } from "../../../machines/agent/addresses/networks";
 import { AllAddresses } from "../../../machines/agent/addresses/replica-addresses";
 import type { Follower } from "../../../machines/agent/follower";
 import { addressesOf, permissionsOf } from "../../../machines/agent/protection/permissions";
@@ -149,6 +150,14 @@ it("closes more sockets than fit into one filter", async () => {
   await serve({ targets: [] });
 
   expect(network.run("web", `ss --tcp --numeric --no-header dst ${FIXED}`)).toBe("");
+});
+
+it("keeps a command's errors out of the lines of its output", async () => {
+  const command = ["sh", "-c", "printf 'one '; echo summary >&2; echo line; exit 3"];
+
+  expect(await runInEach(network.machine, ["web"], command)).toEqual([
+    { network: "web", hasFailed: true, output: "one line\nsummary" },
+  ]);
 });
 
 it("opens no undeclared connection, but lets a replica reach itself", async () => {

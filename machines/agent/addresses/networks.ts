@@ -8,17 +8,20 @@ export type Network = string | undefined;
 /** How many shells work side by side. `nft` spends most of its time waiting for the kernel. */
 const SHELLS = 3;
 
-/** Takes the number of networks, their files, and the command. It ends each output and each exit code with a zero byte. */
+/**
+ * Takes the number of networks, their files, and the command. It ends each output and each exit code with a zero byte.
+ * Errors wait until the output is complete: conntrack's summary would land in the middle of a flow's line.
+ */
 const IN_EACH = `input=$(cat)
 for file in "\${@:2:$1}"; do
-  \${file:+nsenter "--net=$file"} "\${@:$1+2}" <<<"$input" 2>&1
-  printf '\\0%s\\0' $?
+  { errors=$(exec \${file:+nsenter "--net=$file"} "\${@:$1+2}" <<<"$input" 2>&1 >&3); } 3>&1
+  printf '%s\\0%s\\0' "$errors" $?
 done`;
 
 export interface Result {
   readonly network: Network;
   readonly hasFailed: boolean;
-  /** With the errors. */
+  /** Followed by the errors. */
   readonly output: string;
 }
 
