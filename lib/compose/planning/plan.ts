@@ -15,7 +15,7 @@ import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-cat
 import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
 import { healthOf, loadSecOf, processOf } from "./process";
-import { ServiceMounts, tmpfsOf } from "./mounts";
+import { memoryMountsOf, ServiceMounts } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { withoutUnusedBuilds } from "./pull-policy";
@@ -81,7 +81,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const composeName = read.lookup(NAME_VARIABLE);
   const images = new ServiceImages(services, tree, options.project, composeFilesOf(read), composeName);
   const uses = imageUses(services, images, options.catalog);
-  const mounts = new ServiceMounts(services, project, read.folder, {
+  const mounts = new ServiceMounts(services, project, read.folder, composeName ?? "", {
     ...options,
     buildOf: (one) => images.builderOf(one)?.keys.build,
   });
@@ -100,10 +100,10 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const properties = withContainer(service, prefix, {
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
-      tmpfs: tmpfsOf(service),
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
+      ...memoryMountsOf(service, mounts.of(service)),
       ...namesOf(service, services),
       ...order.waitsOf(service),
       ...restartsOf(service, isJob),
