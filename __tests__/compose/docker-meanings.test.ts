@@ -79,6 +79,7 @@ describe("a mount", () => {
   });
 
   it.each([
+    ["stuff:/", "would hide the whole image"],
     ["stuff:/etc", "would hide /etc/hosts"],
     ["./hosts:/etc/hosts:ro", "put its lines into extra_hosts"],
     ["stuff:/mnt/mesos", "every task has its own /mnt/mesos"],

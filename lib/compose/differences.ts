@@ -97,7 +97,7 @@ export const DIFFERENCES = {
     instead: "Run `deploy --pull`.",
   },
   "resets-always-work": {
-    here: "`!reset` and `!override` also work on an entry of a list, such as a variable, within `!override`, and on `null`.",
+    here: "`!reset` and `!override` always work on a key: also if an earlier file has it in a list, within `!override`, and with `null`.",
     reason: "Compose ignores them there, and so keeps a variable such as `DEBUG` in production.",
     instead: "Remove the tag.",
   },

@@ -1,5 +1,5 @@
 import type { ComposeService } from "./planning/service";
-import { dangerOf, isTool } from "./ports/known-programs";
+import { dangerOf, isCollector, isTool } from "./ports/known-programs";
 import type { ServiceWithPorts } from "./ports/planned-ports";
 import { ownProxyOf } from "./ports/summary";
 import { isEverywhere } from "./proxies/recognition";
@@ -8,7 +8,7 @@ import { own } from "./reading/tree";
 
 /** Ports of well-known programs that may open, but serve no web page over HTTP: SSH, mail, DNS, games and others. */
 const NOT_WEB = new Set([
-  22, 25, 53, 389, 443, 465, 587, 993, 1025, 1883, 2222, 3478, 4317, 5044, 7233, 8443, 25565,
+  22, 25, 53, 389, 443, 465, 514, 587, 993, 1025, 1883, 2222, 3478, 4317, 4318, 5044, 6514, 7233, 8443, 25565,
 ]);
 
 const USUAL = [80, 3000, 8000, 8080];
@@ -17,9 +17,6 @@ const FRONT = /proxy|nginx|caddy|front|web|gateway|dashboard|(?:^|[-_])(?:ui|app
 
 /** Tools beside an application, whose pages should not become its own. */
 const AIDE = /admin|mail|jaeger|zipkin|prometheus|grafana|minio|worker|socket|^db$|database/;
-
-/** Their ports take data, and show no page. */
-const COLLECTOR = /logstash|syslog|fluent|exporter|collector/;
 
 const API = /(?:^|[-_])(?:api|backend)(?:$|[-_])/;
 
@@ -76,10 +73,10 @@ export function pagesIn(services: readonly ServiceWithPorts[], isPublic: boolean
 function scoreOf(service: ComposeService, port: Port, isNeeded: boolean): number {
   const { name } = service;
   const { target, published, host_ip: address = "" } = port;
-  const isAide = AIDE.test(name) || COLLECTOR.test(name) || isTool(service, port);
+  const isAide = AIDE.test(name) || isCollector(service) || isTool(service, port);
   const merits = [
     [isAide, -5],
-    [COLLECTOR.test(name), -2],
+    [isCollector(service), -2],
     [isNeeded, -3],
     [!isEverywhere(address), -2],
     // The route takes port 80, which any other service would lose.
@@ -94,8 +91,7 @@ function scoreOf(service: ComposeService, port: Port, isNeeded: boolean): number
 
 /** A port of localhost stays closed, and so does that of an admin tool if the project is public. */
 function mayGuess(service: ComposeService, port: Port, isPublic: boolean): boolean {
-  if (!isEverywhere(port.host_ip ?? "") || isAlsoUdp(service, port) || COLLECTOR.test(service.name))
-    return false;
+  if (!isEverywhere(port.host_ip ?? "") || isAlsoUdp(service, port) || isCollector(service)) return false;
   return !isPublic || !isTool(service, port);
 }
 

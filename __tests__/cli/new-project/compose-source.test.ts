@@ -169,6 +169,7 @@ describe("ports", () => {
     ["nginx", "log_format short 'client_ip=$remote_addr; allow 10.0.0.1'\n  'src :$status';", 1],
     ["nginx", "map $remote_addr $client_ip { default a; }", 1],
     ["nginx", "log_format a '$status'; allow 10.0.0.0/8;", 0],
+    ["nginx", 'add_header A "b #c";\nallow 10.0.0.0/8;\nadd_header D "e; f";', 0],
     ["caddy", ":80 {\n  header_up X-Real-IP {client_ip}\n  request>remote_ip delete\n}", 1],
     ["caddy", ":80 {\n  @inside client_ip private_ranges\n}", 0],
   ])(
@@ -226,6 +227,8 @@ describe("the page", () => {
       "kibana:5601",
     ],
     ["ui: {image: adminer, ports: [8080:8080]}", "--public", "ui:8080"],
+    ["ingest: {image: logstash, ports: [50000:50000]}", "", "ingest:50000"],
+    ["logs: {image: fluent/fluent-bit, ports: [24224:24224]}", "--public", "logs:24224"],
     ["game: {image: a, ports: [7777:7777, 7777:7777/udp]}", "", "game:7777"],
     ["a: {image: a, ports: [4001:4001]}, b: {image: a, ports: [4002:4002]}", "", "a:4001"],
   ])("is not guessed for %s %s, but left to --page %s", async (services, flags, page) => {

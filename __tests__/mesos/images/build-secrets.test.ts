@@ -72,6 +72,16 @@ describe("buildSecrets", () => {
     expect(new Set([tag, build("other").tag, only(image(folder, {})).tag]).size).toBe(3);
   });
 
+  it("leave no copy once their image has left the program", () => {
+    const { outdir } = fromFile(writeProject({ Dockerfile, token: TOKEN }));
+
+    synth((stack, cluster) => new MesosTask(stack, "Web", { cluster, taskName: "web", image: "a:1" }), {
+      outdir,
+    });
+
+    expect(filesWith(TOKEN, outdir)).toEqual([]);
+  });
+
   it("come from each environment's own file, and give all the same tag", () => {
     const folder = writeProject({ Dockerfile, token: TOKEN, "token.staging": "for staging" });
     const [production, staging] = [fromFile(folder), fromFile(folder, { environment: "staging" })];
@@ -159,8 +169,22 @@ secrets:
     expect(filesWith(TOKEN, result.outdir)).toEqual([]);
   });
 
-  it.each([
+  it.each<[Files, RegExp]>([
     [{ ".dockerignore": "" }, /must not have the build secret npm.*add the line "\.env" to \.dockerignore/],
+    [
+      {
+        ".dockerignore": "",
+        "web/Dockerfile": Dockerfile,
+        "compose.yaml": YAML.replace("context: .", "context: web"),
+      },
+      /worker.*must not have the build secret npm/s,
+    ],
+    ...['"BEGIN KEY\n1a2b3c\nEND"', String.raw`"BEGIN KEY\n1a2b3c\nEND"`, `'{"token": "1a2b3c"}'`].map(
+      (value): [Files, RegExp] => [
+        { ".dockerignore": "", ".env": `NPM_TOKEN=${value}` },
+        /must not have the build secret npm/,
+      ],
+    ),
     [{ "compose.yaml": YAML.replace("[file,", "[other,") }, /does not declare "other"/],
     [{ "compose.yaml": YAML.replace("file: ./token", "external: true") }, /write file or environment/],
   ])("are refused with %j", (files, problem) => {

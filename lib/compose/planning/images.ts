@@ -77,7 +77,7 @@ export class ServiceImages {
       exclude,
     };
     const key = JSON.stringify([context, options]);
-    const all = [...this.secrets.values()].flatMap((one) => Object.values(one));
+    const all = [...this.secrets.values()].flatMap((one) => Object.entries(one));
     if (!this.built.has(key))
       this.built.set(key, new ImageFolder(context, { ...options, name: service.taskName }, all).asToken());
     return this.built.get(key);

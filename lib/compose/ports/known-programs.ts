@@ -64,6 +64,11 @@ export function isTool(service: ComposeService, { target }: Port): boolean {
   return programsOf(service).some((one) => TOOLS.has(one) || TOOL_PORTS.get(one)?.includes(target));
 }
 
+/** Whether its ports take logs or metrics, or offer them, and so show no page. */
+export function isCollector(service: ComposeService): boolean {
+  return programsOf(service).some((one) => /logstash|syslog|fluent|exporter|collector/.test(one));
+}
+
 /** The names of a service, its images and its command, without folders, tags and editions. */
 function programsOf(service: ComposeService): string[] {
   const { name, keys } = service;

@@ -46,7 +46,7 @@ const PRIVATE_RULE =
 /** Settings that only write an address into a log or a header: statements of nginx, lines of the others, and the fields of Caddy's log filter. */
 const OUTPUT = new RegExp(
   [
-    String.raw`\b(?:log_format|add_header|proxy_set_header)\s(?:"[^"]{0,2000}"|'[^']{0,2000}'|[^;"']){0,2000};`,
+    String.raw`\b(?:log_format|add_header|proxy_set_header)\s(?:"[^"\n]{0,2000}"|'[^'\n]{0,2000}'|[^;"']){0,2000};`,
     String.raw`^[ \t]{0,40}(?:(?:error-?)?log-?format(?:-sd)?|customlog|log_append|header_(?:up|down)|(?:request_?)?header)[ \t](?![^\n]{0,500}\b(?:if|unless)\b).*`,
     String.raw`\brequest>\w+`,
   ].join("|"),

@@ -10,6 +10,7 @@ import { type AgentPool, fixedCount } from "../placement/agent-pool";
 import { ClusterOutput } from "./cluster-output";
 import { clusterSummary } from "./cluster-summary";
 import { DeclaredTasks } from "./declared-tasks";
+import { removeStaleSecrets } from "../images/build-files";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
 import { Preparations, StartOrder } from "./preparations";
@@ -124,6 +125,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     UrlsOutput.of(this).add(() => originsOf(this.specs, () => this.entrance()));
     provideNullProvider(this);
     atSynth(this, () => followRenamedProject(this));
+    removeStaleSecrets(this);
   }
 
   private summary(): ClusterSummary {

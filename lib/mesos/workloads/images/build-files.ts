@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { attempt } from "../../../contracts/attempt";
 import { BUILD_SECRETS, type ListedSecret, SECRETS_LIST, secretFile } from "../../../contracts/image-build";
 import { writeAtSynth } from "../../../private/synth-output";
 import { copyContext } from "./build-context";
@@ -28,6 +29,22 @@ export class BuildFiles extends Construct {
       writeSecrets(join(folder, this.path), plan);
     });
   }
+}
+
+/** Makes each synth delete the secrets of images that the stack no longer has. Nothing else clears `assets`. */
+export function removeStaleSecrets(scope: Construct): void {
+  writeAtSynth(scope, (folder) => {
+    const inside = (path: string) =>
+      (attempt(() => fs.readdirSync(join(folder, path))) ?? []).map((name) => `${path}/${name}`);
+    const builds = inside("assets")
+      .flatMap(inside)
+      .filter((path) => ["arguments", SECRETS_LIST].every((file) => fs.existsSync(join(folder, path, file))));
+    if (builds.length === 0) return;
+    const all = TerraformStack.of(scope).node.findAll();
+    for (const path of builds)
+      if (!all.some((one) => one instanceof BuildFiles && one.path === path))
+        fs.rmSync(join(folder, path, BUILD_SECRETS), { recursive: true });
+  });
 }
 
 function write(versions: string, { tag, folder, entries, dockerfile, args }: ImagePlan): void {

@@ -18,6 +18,9 @@ const WEB_ROOT = /^\/(?:usr\/share\/(?:nginx\/html|caddy)|usr\/local\/apache2\/h
 /** A line of `.env` whose value is not empty. */
 const ASSIGNMENT = /^[ \t]*(?:export )?([\w.-]+)[ \t]*=[ \t]*["']?([^\s"'#][^\r\n"']*)/gm;
 
+/** From this length on, a secret is found anywhere in such a file, also with escapes. A shorter one must be a whole value. */
+const SHORTEST_PART = 12;
+
 const fixFor = (path: string): string =>
   `add the line ${JSON.stringify(path)} to .dockerignore there, or ${JSON.stringify(`!${path}`)} if the image needs that file`;
 const FIX = fixFor(".env");
@@ -67,11 +70,15 @@ export function refuseCopiedSecrets(
 ): void {
   if (secrets.length === 0) return;
   for (const { path } of entries.filter((one) => isFile(one) && /\.env(?:\.[^/]*)?$/.test(one.path))) {
-    const variables = [...decodeText(fs.readFileSync(join(folder, path))).matchAll(ASSIGNMENT)];
-    const values = variables.map(([, , value = ""]) => value.replace(/\s+(?:#.*)?$/, ""));
-    const found = secrets.find(
-      ({ value }) => value !== undefined && values.includes(value.toString().trim()),
+    const text = decodeText(fs.readFileSync(join(folder, path)));
+    const values = [...text.matchAll(ASSIGNMENT)].map(([, , value = ""]) =>
+      value.replace(/\s+(?:#.*)?$/, ""),
     );
+    const has = (secret: string) =>
+      values.includes(secret) ||
+      (secret.length >= SHORTEST_PART &&
+        [secret, JSON.stringify(secret).slice(1, -1)].some((one) => text.includes(one)));
+    const found = secrets.find(({ value }) => value !== undefined && has(value.toString().trim()));
     if (found !== undefined)
       throw new PropertyError(
         scope,

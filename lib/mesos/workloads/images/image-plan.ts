@@ -75,12 +75,12 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const file =
     options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
   const args = buildArguments(options);
-  const { secrets, exclude } = secretsOf(scope, source, folder);
+  const { secrets, others, exclude } = secretsOf(scope, source, folder);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...otherEnvFiles(scope), ...projectRules(scope, source, folder)];
     const { entries, lines } = listFiles(scope, folder, file, ignored, exclude);
-    refuseCopiedSecrets(scope, folder, entries, secrets);
+    refuseCopiedSecrets(scope, folder, entries, [...secrets, ...others]);
     refuseProductionFiles(scope, folder, entries, exceptionsIn(lines));
     if (!exceptionsIn(lines).includes(".env"))
       checkEnvFile(scope, folder, entries, readDockerfile(dockerfile, options));
@@ -132,12 +132,18 @@ function ignoreFileOf(folder: string, dockerfile: string): string | undefined {
   );
 }
 
-/** The secrets of a build, and `exclude` with their files. */
+/** The secrets of a build, those of related builds that come from variables, and `exclude` with the files of all. */
 function secretsOf(scope: Construct, { project, options, otherSecrets }: ImageFolder, folder: string) {
   const { buildSecrets = {}, exclude = [] } = options;
   const folders = { project, original: originalProject(scope) };
-  const patterns = secretPatterns(scope, [...Object.values(buildSecrets), ...otherSecrets], folder, folders);
-  return { secrets: readSecrets(scope, buildSecrets, folders), exclude: [...exclude, ...patterns] };
+  const all = [...Object.values(buildSecrets), ...otherSecrets.map(([, secret]) => secret)];
+  return {
+    secrets: readSecrets(scope, buildSecrets, folders),
+    others: otherSecrets.flatMap(([id, { _source: source }]) =>
+      "value" in source && source.value !== undefined ? { id, value: Buffer.from(source.value) } : [],
+    ),
+    exclude: [...exclude, ...secretPatterns(scope, all, folder, folders)],
+  };
 }
 
 function validateOptions(scope: Construct, { folder, options }: ImageFolder): void {

@@ -110,11 +110,11 @@ export class ImageFolder implements IResolvable {
   /** The project's folder, in which cdktf runs the program. */
   public readonly project = resolve();
 
-  /** @param otherSecrets those of related builds, whose files this one leaves out too */
+  /** @param otherSecrets those of related builds with their ids, which must not get into this one either */
   constructor(
     public readonly folder: string,
     public readonly options: FolderImageOptions,
-    public readonly otherSecrets: readonly BuildSecret[] = [],
+    public readonly otherSecrets: readonly (readonly [string, BuildSecret])[] = [],
   ) {}
 
   /** The value for `image`. */
