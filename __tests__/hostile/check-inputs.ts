@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import fc from "fast-check";
 
-import type { TerraformStack } from "cdktf";
+import { type TerraformStack, Token } from "cdktf";
 
 import { ValidationError } from "../../lib/errors";
 import { configurationOf } from "../support/template";
@@ -42,7 +42,9 @@ export function checkTexts(name: string, place: Case<string>, numRuns: number): 
   const expected = once(() => saidBy(stackWith(place, like as string)));
   fc.assert(
     fc.property(hostileTexts(place.like, CANARY), (text) => {
-      const told = place.secret ? undefined : JSON.stringify(place.told?.(text) ?? text).slice(0, 40);
+      // Errors name neither a secret nor the text of a token.
+      const isHidden = place.secret || Token.isUnresolved(text);
+      const told = isHidden ? undefined : JSON.stringify(place.told?.(text) ?? text).slice(0, 40);
       const stack = attempt(() => stackWith(place, text), property, told, place.nowhere ? Error : undefined);
       if (stack === undefined) return;
       if (!HARMLESS.test(text)) expect(saidBy(stack)).toEqual(withText(expected(), like as string, text));
