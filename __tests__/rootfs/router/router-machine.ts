@@ -12,7 +12,7 @@ const PATHS = /\/(?:opt\/cdktf-mesos|etc\/cdktf-mesos|var\/lib\/cdktf-mesos|run\
 const SYSTEMCTL = `run=$HOME/run/mesos-router
 if [[ $1 == stop ]]; then kill "$(<"$run/pid")"; rm -f "$run/pid"
 elif [[ -e $run/pid ]]; then kill -USR2 "$(<"$run/pid")"
-else haproxy -W -D -p "$run/pid" -f "$run/private/haproxy.cfg" &>/dev/null; fi; true`;
+else eval "setsid $(sed -n 's/^ExecStart=//p' systemd/mesos-router.service) &>/dev/null &"; echo $! >"$run/pid"; fi; true`;
 
 /** A master or an agent with the scripts of the router, whose files are all in the sandbox. */
 export class RouterMachine extends Sandbox {
@@ -27,7 +27,7 @@ export class RouterMachine extends Sandbox {
     chmodSync(this.directory, 0o755);
     cpSync(shipped("mesos/access/routes/node"), this.path(ROOT), { recursive: true });
     cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), this.path(NODE_LIBRARY));
-    const files = ["bin", "lib"].flatMap((folder) =>
+    const files = ["bin", "lib", "systemd"].flatMap((folder) =>
       readdirSync(this.path(ROOT, folder)).map((name) => `${ROOT}/${folder}/${name}`),
     );
     for (const file of [...files, NODE_LIBRARY]) {

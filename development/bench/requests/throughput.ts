@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { LOG_FOLDER } from "../../../lib/contracts/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
+import { openPipe } from "../../../machines/agent/request-log/system/pipe";
 import { haproxyConfiguration } from "../../../machines/agent/routes/haproxy-configuration";
 import { routerPaths } from "../../../machines/agent/routes/paths";
 import { median } from "../median";
@@ -60,7 +61,6 @@ async function load(root: string, port: number): Promise<number> {
 /** Loads a router with the log and one without it in turn. @param program the agent's bundle */
 export async function measureThroughput(root: string, program: string): Promise<Throughput> {
   const { plain, logging, writer } = await start(root, program);
-  const receiver = parseInt(readFileSync(`/proc/${writer}/task/${writer}/children`, "utf8"), 10);
   let sent = 0;
   const costs = async (port: number, pids: readonly (number | undefined)[]): Promise<number[]> => {
     const before = pids.map(timeOf);
@@ -72,7 +72,7 @@ export async function measureThroughput(root: string, program: string): Promise<
   const pairs: number[][] = [];
   while (pairs.length < PAIRS) {
     const [baseline = 0] = await costs(PLAIN_PORT, [plain]);
-    pairs.push((await costs(LOGGING_PORT, [logging, receiver, writer])).map((cost) => cost / baseline));
+    pairs.push((await costs(LOGGING_PORT, [logging, writer])).map((cost) => cost / baseline));
   }
   const part = (at: number): number => median(pairs.map((pair) => pair[at] ?? 0));
   const lines = listFiles(root + LOG_FOLDER).map(
@@ -80,7 +80,7 @@ export async function measureThroughput(root: string, program: string): Promise<
   );
   return {
     share: median(pairs.map((pair) => 1 / pair.reduce((sum, cost) => sum + cost))),
-    parts: { HAProxy: part(0) - 1, "`receive-log`": part(1), "the agent's program": part(2) },
+    parts: { HAProxy: part(0) - 1, "the agent's program": part(1) },
     // wrk does not count the requests that are open at its end.
     logged: Math.min(1, lines.reduce((sum, count) => sum + count, 0) / sent),
   };
@@ -94,7 +94,7 @@ async function start(root: string, program: string): Promise<Record<string, numb
     return file;
   };
   const haproxy = (name: string, text: string) =>
-    spawn("haproxy", ["-f", write(`${root}/${name}.cfg`, text)]).pid;
+    spawn("haproxy", ["-f", write(`${root}/${name}.cfg`, text)], { stdio: [openPipe(paths.logPipe), "ignore", "ignore"] }).pid;
   const router = (port: number) => {
     const route = { task: "web", copies: 1, path: "", port: TASK_PORT, certificate: "none" } as const;
     const own = { ...paths, private: dirname(write(`${root}/${port}/empty`, "")) };
@@ -103,8 +103,6 @@ async function start(root: string, program: string): Promise<Record<string, numb
     return haproxy(String(port), text.replace(/bind :80\s+bind :443/, `bind :${port}`));
   };
   chmodSync(root, 0o755);
-  // As systemd does.
-  execFileSync("sysctl", ["net.unix.max_dgram_qlen=512"]);
   mkdirSync(`${root}/run`);
   execFileSync("mount", ["-t", "tmpfs", "run", `${root}/run`]);
   const certificate =

@@ -1,5 +1,4 @@
 /** Keeps the log of requests. It is a part of `mesos-router-follow`, as a process of its own would cost memory. */
-import { spawn } from "child_process";
 import { LOG_DAYS, LOG_FOLDER, LOG_MIB } from "../../../lib/contracts/request-log";
 import { SOURCES } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
@@ -7,9 +6,10 @@ import type { Follower } from "../follower";
 import type { Router } from "../routes/router";
 import { LogLines } from "./lines";
 import { LogFiles } from "./system/log-files";
+import { readPipe } from "./system/pipe";
 
-/** The pauses between two searches for old files, and before the receiver restarts, in seconds. */
-const [TIDY_SEC, AGAIN_SEC] = [600, 2];
+/** The pause between two searches for old files, in seconds. */
+const TIDY_SEC = 600;
 
 /** Starts the log, or deletes it if it is turned off. The result follows the replicas and their releases. */
 export function keepRequestLog(router: Router): Follower & { stop(): void } {
@@ -36,20 +36,11 @@ export function keepRequestLog(router: Router): Follower & { stop(): void } {
     guarded(() => files.tidy());
     clock.after(TIDY_SEC, tidy);
   };
-  const receive = (): void => {
-    const child = spawn(paths.logReceiver, [paths.logSocket], { stdio: ["ignore", "pipe", "pipe"] });
-    let rest = "";
-    stop = () => child.kill();
-    child.stdout.on("data", (chunk: Buffer) => {
-      const text = rest + chunk.toString("latin1");
-      const end = text.lastIndexOf("\n") + 1;
-      rest = text.slice(end);
-      const complete = lines.of(text.slice(0, end));
-      if (complete !== "") guarded(() => files.append(complete));
-    });
-    child.stderr.on("data", (chunk: Buffer) => report(chunk.toString().trim()));
-    child.on("error", ({ message }) => report(message)).on("close", () => clock.after(AGAIN_SEC, receive));
+  const take = (sent: string): void => {
+    const complete = lines.of(sent);
+    if (complete !== "") guarded(() => files.append(complete));
   };
+  const receive = (): void => guarded(() => (stop = readPipe(paths.logPipe, take, report)));
 
   if (requestLog === false) guarded(() => router.files.remove(folder));
   else [tidy, receive].forEach((start) => start());

@@ -83,7 +83,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...routes.flatMap(limitTables),
     frontend(around),
     ...logging(
-      around.requestLog === false ? undefined : around.paths.logSocket,
+      around.requestLog !== false,
       around.trustedProxies.length > 0,
     ),
     ...proxies(around.trustedProxies),

@@ -19,17 +19,21 @@ const MOST_CLIENTS = "100k";
 /** An authority sends no query. With one, a visitor could reach any page of some applications during maintenance. */
 export const ACME_CHALLENGE = "{ pathq -m reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }";
 
-/** For the frontend. @param socket undefined if the log is turned off */
-export function logging(socket: string | undefined, hasProxies: boolean): string[] {
+/**
+ * For the frontend. HAProxy's standard input is the pipe of the log. If it was started without that, this descriptor is `/dev/null`, while
+ * its standard output would be the journal, and any further number could be a visitor's connection.
+ */
+export function logging(isOn: boolean, hasProxies: boolean): string[] {
   const ids = [
     "  unique-id-format %[uuid]",
     `  http-request set-header ${REQUEST_ID_HEADER} %[unique-id]`,
     `  http-after-response set-header ${REQUEST_ID_HEADER} %[unique-id]`,
   ];
-  if (socket === undefined) return ids;
+  if (!isOn) return ids;
   return [
     ...ids,
-    `  log ${socket} len 2048 format raw local0`,
+    // A pipe takes up to 4,096 bytes whole or not at all.
+    "  log fd@0 len 2048 format raw local0",
     `  log-format "${logFormat(hasProxies)}"`,
     "  option dontlognull",
   ];

@@ -5,7 +5,6 @@ export function routerPaths(root: string) {
   return {
     lua: `${root}/opt/cdktf-mesos/router/lib/copies.lua`,
     logins: `${root}/opt/cdktf-mesos/router/lib/logins.lua`,
-    logReceiver: `${root}/opt/cdktf-mesos/router/bin/receive-log`,
     settings: `${root}/etc/cdktf-mesos/router/settings.json`,
     secret: `${root}/etc/cdktf-mesos/router/secret`,
     /** Outlasts a reboot. */
@@ -16,10 +15,10 @@ export function routerPaths(root: string) {
     state: `${run}/state`,
     /** Exists while HAProxy is being stopped. */
     closes: `${run}/closes`,
-    /** HAProxy sends a line for each request there. */
-    logSocket: `${run}/log.sock`,
     /** Only root may enter it. */
     private: own,
+    /** The named pipe to which HAProxy writes a line for each request; see `mesos-router.service`. */
+    logPipe: `${own}/log`,
     routes: `${own}/routes`,
     /** The routes in HAProxy's configuration. */
     applied: `${own}/applied`,

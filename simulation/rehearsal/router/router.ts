@@ -105,7 +105,7 @@ export class Router {
     let closeStatistics: (() => void) | undefined;
     try {
       for (const listener of listeners) listener.on("connection", this.accept);
-      this.log = new LogSender(path.join(this.machine.root, RUN));
+      this.log = new LogSender(path.join(this.machine.root, RUN, "private/log"));
       this.load();
       closeStatistics = this.serveStatistics();
       if (!gone.aborted) await once(gone, "abort");

@@ -1,14 +1,11 @@
 /** Simulates the lines of `machines/agent/routes/haproxy-traffic.ts`. */
-import { spawn } from "node:child_process";
+import { closeSync, writeSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Writable } from "node:stream";
 import { attempt } from "../../../lib/contracts/attempt";
 import { contains } from "../../../lib/contracts/networks";
 import { marksOf } from "../../../lib/contracts/traffic-rules";
+import { openPipe } from "../../../machines/agent/request-log/system/pipe";
 import type { Route } from "./routes";
-
-/** Node cannot send datagrams to such a socket. Its path is relative, because it may have at most 108 characters. */
-const SEND = 'socket S, AF_UNIX, SOCK_DGRAM, 0; send S, $_, 0, pack_sockaddr_un("log.sock") while <STDIN>';
 
 /** What the file `copies` says about a client of a service. */
 export function verdictOn(
@@ -64,15 +61,10 @@ export interface Passage {
 
 /** Sends HAProxy's line for each request to the real program of the agent, which writes the log. */
 export class LogSender {
-  private readonly lines: Writable;
+  private pipe?: number;
 
-  /** @param folder has the socket */
-  constructor(folder: string) {
-    const sender = spawn("perl", ["-MSocket", "-e", SEND], {
-      cwd: folder,
-      stdio: ["pipe", "ignore", "ignore"],
-    });
-    this.lines = sender.on("error", () => undefined).stdin.on("error", () => undefined);
+  constructor(path: string) {
+    this.pipe = openPipe(path);
   }
 
   /** Sends the line when the answer has ended. */
@@ -85,11 +77,15 @@ export class LogSender {
       const figures = `status=${status} bytes=${socket.bytesWritten - before} ms=${Date.now() - began}`;
       const { backend, server, id } = passage;
       const asked = `method=${method} path=${url.split("?")[0]} host=${host}`;
-      this.lines.write(`${Date.now()} ${backend} ${server} client=${client} ${figures} id=${id} ${asked}\n`);
+      const line = `${Date.now()} ${backend} ${server} client=${client} ${figures} id=${id} ${asked}`;
+      const { pipe } = this;
+      // A full pipe drops the line.
+      if (pipe !== undefined) attempt(() => writeSync(pipe, `${line.slice(0, 2047)}\n`, null, "latin1"));
     });
   }
 
   public close(): void {
-    this.lines.end();
+    if (this.pipe !== undefined) closeSync(this.pipe);
+    this.pipe = undefined;
   }
 }
