@@ -1,9 +1,10 @@
+import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readlinkSync } from "node:fs";
 import { Sandbox, shipped } from "../sandbox";
 
 const ROOT = "opt/cdktf-mesos/router";
 const NODE_LIBRARY = "opt/cdktf-mesos/lib/node.sh";
-const PATHS = /\/(?:(?:opt|etc|run)\/cdktf-mesos|etc\/systemd)/g;
+const PATHS = /\/(?:(?:opt|etc|run)\/cdktf-mesos|run\/mesos-router|etc\/systemd)/g;
 const EARLIER = ["bin/follow-routes", "lib/copies.lua", "lib/haproxy.jq"];
 
 describe("set-up-router on an agent that has another version of the router", () => {
@@ -22,7 +23,7 @@ describe("set-up-router on an agent that has another version of the router", () 
       box.write(file, box.read(file).replace(PATHS, `${box.directory}$&`), 0o755);
     for (const file of ["agent.js", "settings.json", "secrets.json"]) box.write(`upload/${file}`, "{}");
     for (const file of EARLIER) box.write(`${ROOT}/${file}`, "earlier");
-    for (const file of ["etc/systemd/system/mesos-router.service", "run/mesos-router/state"])
+    for (const file of ["etc/systemd/system/mesos-router.service", "run/mesos-router/private/routes"])
       box.write(file, "");
     box.write("etc/cdktf-mesos/node.env", "NODE_ROLE=agent\n");
     for (const command of ["ss", "haproxy", "sync"]) box.command(command, "");
@@ -32,6 +33,7 @@ describe("set-up-router on an agent that has another version of the router", () 
 
   it("installs Node, replaces the follower and its files, and leaves HAProxy running", async () => {
     box.write("upload/node-js.sh", "find_node() { false; }; install_node() { echo /usr/bin/nodejs; }");
+    execFileSync("mkfifo", [box.path("run/mesos-router/private/log")]);
 
     expect(await install()).toMatchObject({ code: 0, stderr: "" });
     expect(readlinkSync(box.path(ROOT, "bin/node"))).toBe("/usr/bin/nodejs");
@@ -40,6 +42,17 @@ describe("set-up-router on an agent that has another version of the router", () 
     expect(box.read("steps").match(/.*(?:stop|start).*/g)).toEqual([
       "restart mesos-router-follow.service -- Part",
     ]);
+  });
+
+  it.each([
+    ["{}", ["try-restart mesos-router.service"]],
+    ['{ "requestLog": false }', []],
+  ])("restarts a HAProxy without the pipe only if the settings %s have a log", async (settings, first) => {
+    box.write("upload/node-js.sh", "find_node() { echo /usr/bin/nodejs; }");
+    box.write("upload/settings.json", settings);
+
+    expect(await install()).toMatchObject({ code: 0, stderr: "" });
+    expect(box.read("steps").match(/.*start \S+/g)).toEqual([...first, "restart mesos-router-follow.service"]);
   });
 
   it("writes its files to the disk although another program's draft vanishes", async () => {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFileSync, statSync } from "node:fs";
+import { constants, readFileSync, rmSync, statSync } from "node:fs";
 import * as http from "node:http";
 import * as http2 from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -66,6 +66,7 @@ async function statuses(url: string, all: readonly Asking[]): Promise<unknown[]>
   return found;
 }
 
+const pipe = () => router.machine.path("run/mesos-router/private/log");
 const files = () => listFiles(router.machine.directory + LOG_FOLDER);
 const logText = () =>
   files()
@@ -85,6 +86,22 @@ async function reload(): Promise<void> {
   await router.serve(routes);
 }
 
+async function startLog(): Promise<void> {
+  log = keepRequestLog(openRouter(router.agent));
+  const sources = new Map([
+    ["127.0.1.1", "web-1 0123456789ab 1a2b3c4-dirty"],
+    ["127.0.1.4", "slow-1 - -"],
+  ]);
+  await log.apply(new Tables().with(SOURCES, sources));
+}
+
+/** Stops HAProxy, and starts it with its unit's command. */
+async function restart(): Promise<void> {
+  await router.machine.output("systemctl stop");
+  await becomes(() => statusOf("http://web.lan/").catch(() => "closed"), "closed");
+  await router.restart();
+}
+
 beforeAll(async () => {
   network = await PrivateNetwork.create("haproxy", "lego");
   router = new RunningRouter(network, { trustedProxies: [`${PROXY}/32`] });
@@ -94,12 +111,7 @@ beforeAll(async () => {
     if (task === "slow") await network.serve(slow, `127.0.1.${at + 1}`, port);
     else await router.startCopy(task, `127.0.1.${at + 1}`, port);
   }
-  log = keepRequestLog(openRouter(router.agent));
-  const sources = new Map([
-    ["127.0.1.1", "web-1 0123456789ab 1a2b3c4-dirty"],
-    ["127.0.1.4", "slow-1 - -"],
-  ]);
-  await log.apply(new Tables().with(SOURCES, sources));
+  await startLog();
   await router.use(copies);
   await router.serve(routes);
   await becomes(async () => (await router.ask("http://web.lan/")).copy && logged().length > 0, true);
@@ -158,7 +170,7 @@ describe("the log of requests", () => {
     expect((await lineOf(answer))?.path).toBe("/reset/*/now");
     expect(logText()).not.toMatch(new RegExp(`hidden|${TOKEN}`));
     expect(files().map(({ path }) => statSync(path).mode & 0o777)).toEqual([0o600]);
-    expect(statSync(router.machine.path("run/mesos-router/log.sock")).mode & 0o777).toBe(0o660);
+    expect(statSync(pipe()).mode).toBe(constants.S_IFIFO | 0o600);
   });
 
   it("has the path of a request over HTTP/2", async () => {
@@ -218,6 +230,56 @@ describe("the log of requests", () => {
     response.writeHead(500).end();
 
     expect(await lineOf(await answer)).toMatchObject({ path: "/late", status: "500", replica: "slow-1" });
+  });
+
+  it("keeps a pipe full of whole lines while nothing reads it, and drops the rest without a failed request", async () => {
+    log.stop();
+    // The pipe has 256 pages, and each takes two such lines.
+    const url = `http://other.lan/unread${"/long".repeat(390)}`;
+    const answers = await router.machine.output(
+      `curl --silent --noproxy '*' --resolve other.lan:80:127.0.0.1 '${url}?[1-600]'`,
+    );
+    await startLog();
+
+    expect(answers.match(/No application/g)).toHaveLength(600);
+    const kept = () => logged().filter((one) => one?.path.startsWith("/unread/")).length;
+    await becomes(() => kept() >= 500, true);
+    expect(await lineOf(await router.ask("http://web.lan/after"))).toMatchObject({ path: "/after" });
+    expect(kept()).toBeLessThan(600);
+    expect(logged()).not.toContain(undefined);
+  });
+
+  it("goes on after a restart of HAProxy, and begins if HAProxy starts first", async () => {
+    await restart();
+    expect(await lineOf(await router.ask("http://web.lan/again"))).toMatchObject({ path: "/again" });
+
+    log.stop();
+    rmSync(pipe());
+    await restart();
+    const early = await router.ask("http://web.lan/early");
+    await startLog();
+
+    expect(statSync(pipe()).mode).toBe(constants.S_IFIFO | 0o600);
+    expect(await lineOf(early)).toMatchObject({ path: "/early" });
+  });
+
+  it("is written nowhere by a HAProxy that was started without the pipe, which serves all the same", async () => {
+    const { machine } = router;
+    const name = "opt/cdktf-mesos/router/systemd/mesos-router.service";
+    const unit = machine.read(name);
+    const command = `exec haproxy -Ws -f $run/private/haproxy.cfg </dev/null >$run/journal 2>&1`;
+    machine.write(name, `ExecStart=sh -c "${command}"\n`);
+    try {
+      await restart();
+      await reload();
+
+      expect(await statuses("http://web.lan/nowhere", [{}, {}])).toEqual([200, 200]);
+      expect(machine.read("run/mesos-router/journal")).toContain("Loading success");
+      expect(machine.read("run/mesos-router/journal") + logText()).not.toContain("nowhere");
+    } finally {
+      machine.write(name, unit);
+      await restart();
+    }
   });
 });
 

@@ -25,6 +25,10 @@ const UNIT_VERBS: Readonly<Record<string, UnitVerb>> = {
   start: (context, unit) => job(context, unit, "start", (service) => context.supervisor.start(service)),
   stop: (context, unit) => stop(context, unit),
   restart: (context, unit) => job(context, unit, "restart", (service) => restart(context, service)),
+  "try-restart": (context, unit) =>
+    job(context, unit, "try-restart", async (service) =>
+      ["inactive", "failed"].includes(activeOf(service)) ? "done" : restart(context, service),
+    ),
   "reload-or-restart": (context, unit) =>
     job(context, unit, "reload-or-restart", (service) =>
       service.canReload ? service.reload() : restart(context, service),
