@@ -3,12 +3,16 @@ const { availableParallelism } = require("node:os");
 const DRILLS = "<rootDir>/__tests__/drills";
 const STAND_INS = "<rootDir>/__tests__/simulation/lab/programs";
 
+const SWC = { jsc: { target: "esnext", parser: { syntax: "typescript" } } };
+
 const COMMON = {
   roots: ["<rootDir>/__tests__"],
   testEnvironment: "<rootDir>/__tests__/support/jest-environment.js",
   runtime: "<rootDir>/__tests__/support/jest-runtime.js",
   moduleFileExtensions: ["ts", "js", "json", "node"],
-  transform: { "^.+\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript" } } }] },
+  // These packages are ES modules, which Jest cannot require.
+  transform: { "\\.ts$|/node_modules/(commander|fast-check|pure-rand)/.+\\.js$": ["@swc/jest", SWC] },
+  transformIgnorePatterns: ["/node_modules/(?!commander/|fast-check/|pure-rand/)"],
 };
 const WITHOUT_CLUSTER = {
   ...COMMON,

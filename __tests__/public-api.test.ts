@@ -12,7 +12,7 @@ type Documented = ts.InterfaceDeclaration | ts.ClassDeclaration | ts.EnumDeclara
 const sources = readdirSync(LIB, { recursive: true, encoding: "utf8" })
   .filter((path) => path.endsWith(".ts") && !path.endsWith(".d.ts"))
   .map((path) =>
-    ts.createSourceFile(path, readFileSync(join(LIB, path), "utf8"), ts.ScriptTarget.ES2022, true),
+    ts.createSourceFile(path, readFileSync(join(LIB, path), "utf8"), ts.ScriptTarget.ES2025, true),
   );
 
 const index = sources.find(({ fileName }) => fileName === "index.ts") as ts.SourceFile;

@@ -37,7 +37,7 @@ const STEP_SCRIPTS = {
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 /** Ubuntu 22.04 has this version. */
 const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node12.22" };
-const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node20.9" };
+const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node26" };
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**

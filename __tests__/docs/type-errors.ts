@@ -3,9 +3,9 @@ import * as ts from "typescript";
 import { REPOSITORY } from "./pages";
 
 const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2022,
-  module: ts.ModuleKind.Node16,
-  moduleResolution: ts.ModuleResolutionKind.Node16,
+  target: ts.ScriptTarget.ES2025,
+  module: ts.ModuleKind.NodeNext,
+  moduleResolution: ts.ModuleResolutionKind.NodeNext,
   strict: true,
   skipLibCheck: true,
   noEmit: true,
@@ -29,7 +29,7 @@ export function typeErrors(sources: ReadonlyMap<string, string>, root = REPOSITO
     const text = sources.get(file);
     return text === undefined
       ? getSourceFile(file, ...rest)
-      : ts.createSourceFile(file, text, ts.ScriptTarget.ES2022);
+      : ts.createSourceFile(file, text, ts.ScriptTarget.ES2025);
   };
   const program = ts.createProgram([...sources.keys()], OPTIONS, host);
   const found = [...sources.keys()].flatMap((file) => {

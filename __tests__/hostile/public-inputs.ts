@@ -18,7 +18,7 @@ export function publicInputs(): string[] {
   return readdirSync(LIB, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts"))
     .map((path) =>
-      ts.createSourceFile(path, readFileSync(join(LIB, path), "utf8"), ts.ScriptTarget.ES2022, true),
+      ts.createSourceFile(path, readFileSync(join(LIB, path), "utf8"), ts.ScriptTarget.ES2025, true),
     )
     .flatMap(({ statements }) => [...statements])
     .flatMap((statement) => {

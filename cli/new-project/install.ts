@@ -7,8 +7,11 @@ import { runStep } from "./run-step";
 /** Packages that a project needs besides ours. It gets the versions with which the library is tested. */
 const NEEDED = [
   ...["@cdktf/provider-aws", "@cdktf/provider-null", "@types/node"],
-  ...["cdktf", "cdktf-cli", "constructs", "tsx", "typescript"],
+  ...["cdktf", "cdktf-cli", "constructs", "tsx"],
 ];
+
+/** The newest compiler, which a project gets as `typescript`. Here that name belongs to the last version with an API for our tools. */
+const COMPILER = "@typescript/native";
 
 /**
  * Copies the packages that a project needs from a clone, which is several times faster than unpacking them. `install` then checks their
@@ -50,11 +53,14 @@ export async function install(
   );
   const dependencies = {
     ...Object.fromEntries(needed),
+    typescript: tested.devDependencies[COMPILER]?.replace("npm:typescript@", ""),
     "cdktf-mesos": `file:${path.relative(project, tarball)}`,
   };
   writeJson(file, { ...readJson<object>(file), dependencies });
   // With the origin's versions, npm finds all packages in its cache. It drops those that it does not need.
-  const lock = { lockfileVersion: 3, packages: { "": {}, ...lockedPackages(origin) } };
+  const { [`node_modules/${COMPILER}`]: compiler, ...locked } = lockedPackages(origin);
+  const packages = { "": {}, ...locked, ...(compiler && { "node_modules/typescript": compiler }) };
+  const lock = { lockfileVersion: 3, packages };
   writeJson(path.join(project, "package-lock.json"), lock);
   const quick = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"];
   await runStep(project, ["npm", "install", "--include=dev", ...quick], signal);

@@ -9,7 +9,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 let watchesTerminals = false;
 
-/** At its exit, Node 20 restores the modes of each terminal, and dumps core if one was closed meanwhile. */
+/** At its exit, Node restores the modes of each terminal, and dumps core if one was closed meanwhile. */
 function closeLostTerminalsAtExit(): void {
   if (watchesTerminals) return;
   watchesTerminals = true;

@@ -5,9 +5,9 @@ import type { Stage, Step } from "./stage";
 const NEWEST_JQ = "bash .ci/with-newest-jq";
 const OFFLINE = "development/real-provider/bin/offline";
 
-/** The oldest Node and Terraform that are supported. The trial `cdktn` has the newest. */
+/** The oldest Node and Terraform that are supported. */
 const OLDEST_VERSIONS =
-  "node=$(bash .ci/cached node 20.9.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
+  "node=$(bash .ci/cached node 26.0.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
 const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | grep '^HAProxy version 3' && restic version &&`;
 
 /** Tests without a cluster that take too long for the gate. */

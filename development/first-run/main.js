@@ -7,9 +7,8 @@ const { providePackages } = require("./packages");
 
 /** @returns {void} */
 function requireSupportedSystem() {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major < 20 || (major === 20 && minor < 9)) {
-    throw new Error(`this needs Node 20.9 or newer, got ${process.versions.node}; see docs/install.md`);
+  if (parseInt(process.versions.node, 10) < 26) {
+    throw new Error(`this needs Node 26 or newer, got ${process.versions.node}; see docs/install.md`);
   }
   if (process.platform !== "linux") {
     throw new Error(

@@ -53,8 +53,7 @@ function chain(from, to, seen) {
 }
 
 /**
- * ESLint rule that refuses import cycles. Unlike `import/no-cycle`, it counts imports of types. dependency-cruiser would too, but needs
- * Node 22.
+ * ESLint rule that refuses import cycles. Unlike `import/no-cycle`, it counts imports of types.
  *
  * @type {import("eslint").Rule.RuleModule}
  */

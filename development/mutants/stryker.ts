@@ -38,7 +38,7 @@ function optionsOf({ file, test }: RuleFile, folder: string): object {
         roots: [`<rootDir>/__tests__/launcher/${path.dirname(test)}`],
         moduleFileExtensions: ["ts", "js", "json"],
         transform: {
-          "\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript" } } }],
+          "\\.ts$": ["@swc/jest", { jsc: { target: "esnext", parser: { syntax: "typescript" } } }],
         },
         cacheDirectory: path.join(folder, "cache"),
         testTimeout: 60_000,

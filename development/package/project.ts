@@ -71,7 +71,7 @@ export function checkTypes(project: string, written: Readonly<Record<string, str
     writeFileSync(file, program);
     return file;
   });
-  const strict = ["--strict", "--target", "ES2022", "--module", "node16", "--types", "node", "--noEmit"];
+  const strict = ["--strict", "--target", "ES2025", "--module", "nodenext", "--types", "node", "--noEmit"];
   command(project, "npx", "--no-install", "tsc", ...strict, ...files);
   rmSync(folder, { recursive: true });
 }

@@ -65,7 +65,7 @@ function withoutSourceMap(source: Buffer): Buffer {
 }
 
 function toCode(source: Buffer, sourcefile: string): string {
-  const options = { sourcefile, loader: "ts", format: "cjs", target: "node20.9", keepNames: true };
+  const options = { sourcefile, loader: "ts", format: "cjs", target: "node26", keepNames: true };
   const esbuild = () =>
     ownRequire("esbuild") as { transformSync(source: Buffer, options: object): { code: string } };
   const code = sourcefile.endsWith(".ts")

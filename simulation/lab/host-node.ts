@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
 /** Libraries that every machine has. */
-const BASIC = /^(?:linux-vdso|\/lib64\/ld-linux-x86-64|lib(?:c|m|dl|rt|pthread|gcc_s|stdc\+\+))\.so\b/;
+const BASIC = /^(?:linux-vdso|\/lib64\/ld-linux-x86-64|lib(?:c|m|dl|rt|atomic|pthread|gcc_s|stdc\+\+))\.so\b/;
 
 let isLendable: boolean | undefined;
 

@@ -19,7 +19,7 @@ export function addressInName(name: string): string | undefined {
 export function answerForNames(socket: Socket, addressOf: (name: string) => string | undefined): void {
   let received = Buffer.alloc(0);
   socket.on("error", () => socket.destroy());
-  socket.on("data", (data) => {
+  socket.on("data", (data: Buffer) => {
     received = Buffer.concat([received, data]);
     // each message follows two bytes with its length
     while (received.length >= 2 && received.length >= 2 + received.readUInt16BE()) {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { Duplex, PassThrough } from "node:stream";
+import { Duplex, PassThrough, Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { composeFindings, type Sample } from "../../../development/bench/compose/compose-report";
 import { BASELINE, selectionOf } from "../../../development/bench/compose/selection";
@@ -97,7 +97,10 @@ it("a slow link keeps the order of data and of the end, also if its delay change
   link.roundTripMs = 10;
   readable.write("hello");
   const server = await new Promise<Duplex>((accept) =>
-    link.carry(Duplex.from({ readable, writable }), accept),
+    link.carry(
+      Duplex.from({ readable: Readable.toWeb(readable), writable: Writable.toWeb(writable) }),
+      accept,
+    ),
   );
   server.write(String(await once(server, "data")));
   link.roundTripMs = 0;

@@ -102,7 +102,7 @@ export function volumeRefusal(definition: TaskInfo, message = ""): string | unde
   const problem = {
     subPath: volume.must_exist
       ? `is external, and has no folder on the cluster yet; to start empty, remove 'external' from the file. Otherwise copy its data, and deploy again: ` +
-        `npx cdktf-mesos cp --archive --volume FOLDER ${volume.host_path?.split("/").at(-2)}:/${volume.sub_path}`
+        `npx cdktf-mesos cp --archive --volume FOLDER ${volume.host_path?.split("/").slice(-2)[0]}:/${volume.sub_path}`
       : `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
     path:
       volume.fill === "never" && volume.is_bind

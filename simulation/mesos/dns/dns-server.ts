@@ -32,7 +32,7 @@ export function answerOverTcp(
   let received = Buffer.alloc(0);
   let answered = Promise.resolve();
   socket.on("error", () => socket.destroy());
-  socket.on("data", (data) => {
+  socket.on("data", (data: Buffer) => {
     received = Buffer.concat([received, data]);
     while (received.length >= 2 && received.length >= 2 + received.readUInt16BE()) {
       const end = 2 + received.readUInt16BE();

@@ -133,7 +133,7 @@ describe("startRehearsal", () => {
     rehearsal.hang(true);
     const socket = net.connect({ host: public_ip, port: rehearsal.sshPort });
     const said: Buffer[] = [];
-    socket.on("data", (chunk) => said.push(chunk)).on("error", () => undefined);
+    socket.on("data", (chunk: Buffer) => said.push(chunk)).on("error", () => undefined);
     await once(socket, "connect");
     socket.write("SSH-2.0-test\r\n");
     expect(await eventually(() => rehearsal.connections("i-10") === 1, 30_000)).toBe(true);

@@ -31,7 +31,7 @@ export function readPipe(
   try {
     execFileSync("perl", ["-e", ENLARGE], { stdio: [fd, "ignore", "pipe"] });
   } catch (error) {
-    report(`cannot enlarge ${path}: ${(error as Error).message.trim().split("\n").at(-1)}`);
+    report(`cannot enlarge ${path}: ${(error as Error).message.trim().split("\n").pop()}`);
   }
   const buffer = Buffer.allocUnsafeSlow(PIPE_BYTES);
   let pause: NodeJS.Timeout | undefined;

@@ -1,4 +1,4 @@
-FROM docker.io/library/node:24-slim
+FROM docker.io/library/node:26-slim
 ENV NODE_ENV=production
 WORKDIR /app
 # Dependencies first: a change of the code then builds and uploads only the last layer.
