@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { LOG_FOLDER } from "../../../lib/contracts/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
-import { openPipe } from "../../../machines/agent/request-log/system/pipe";
+import { openPipe } from "../../../lib/contracts/named-pipe";
 import { haproxyConfiguration } from "../../../machines/agent/routes/haproxy-configuration";
 import { routerPaths } from "../../../machines/agent/routes/paths";
 import { median } from "../median";
@@ -94,7 +94,9 @@ async function start(root: string, program: string): Promise<Record<string, numb
     return file;
   };
   const haproxy = (name: string, text: string) =>
-    spawn("haproxy", ["-f", write(`${root}/${name}.cfg`, text)], { stdio: [openPipe(paths.logPipe), "ignore", "ignore"] }).pid;
+    spawn("haproxy", ["-f", write(`${root}/${name}.cfg`, text)], {
+      stdio: [openPipe(paths.logPipe), "ignore", "ignore"],
+    }).pid;
   const router = (port: number) => {
     const route = { task: "web", copies: 1, path: "", port: TASK_PORT, certificate: "none" } as const;
     const own = { ...paths, private: dirname(write(`${root}/${port}/empty`, "")) };

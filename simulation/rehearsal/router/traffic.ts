@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { attempt } from "../../../lib/contracts/attempt";
 import { contains } from "../../../lib/contracts/networks";
 import { marksOf } from "../../../lib/contracts/traffic-rules";
-import { openPipe } from "../../../machines/agent/request-log/system/pipe";
+import { openPipe } from "../../../lib/contracts/named-pipe";
 import type { Route } from "./routes";
 
 /** What the file `copies` says about a client of a service. */

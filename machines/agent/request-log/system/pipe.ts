@@ -1,7 +1,6 @@
 import { execFileSync } from "child_process";
-import { constants, openSync } from "fs";
 import { Socket, type SocketConstructorOpts } from "net";
-import { attempt } from "../../../../lib/contracts/attempt";
+import { openPipe } from "../../../../lib/contracts/named-pipe";
 
 /** The most that Linux grants without a capability: about 6,000 lines. HAProxy drops further ones instead of slowing down. */
 const PIPE_BYTES = 2 ** 20;
@@ -11,12 +10,6 @@ const ENLARGE = `fcntl STDIN, 1031, ${PIPE_BYTES} or die "$!\\n"`;
 
 /** The pause after a batch, in milliseconds. To wake for each line would cost more than all the rest of the log. */
 const pauseAfter = (bytes: number): number => (bytes > PIPE_BYTES / 8 ? 20 : 100);
-
-/** Opens a named pipe, which it creates if that is missing. It is open for writing too, so it never ends and needs no other side. */
-export function openPipe(path: string): number {
-  attempt(() => execFileSync("mkfifo", ["-m", "600", path], { stdio: "ignore" }));
-  return openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
-}
 
 /**
  * Reads a named pipe in batches, and returns the function that ends that. Each line is one write and each read empties the pipe, so a
