@@ -111,6 +111,16 @@ describe("the tables of names", () => {
 
     expect(fed.get(NAMED_PROCESSES)?.get("leader")).toMatchObject({ lacksAgents });
   });
+
+  it("stop reporting that after the wait, although Mesos gives the same answer", async () => {
+    const awaited = [{ id: "S9", hostname: "10.0.1.9" }];
+    host.state = { ...masterState(), elected_time: host.clock.now(), recovered_slaves: awaited };
+    part.step();
+    await host.clock.pass(host.periods.SETTLE_SEC);
+    part.step();
+
+    expect(fed.get(NAMED_PROCESSES)?.get("leader")).toMatchObject({ lacksAgents: false });
+  });
 });
 
 describe("declare-aliases", () => {

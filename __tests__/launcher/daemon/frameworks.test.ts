@@ -61,8 +61,8 @@ describe("the framework of a task", () => {
 
   it("waits for the last update of a task that the master already lists as ended, but not forever", async () => {
     await host.start(30);
-    const [task] = host.state?.frameworks?.[0]?.tasks ?? [];
-    Object.assign(task ?? {}, { state: "TASK_FINISHED" });
+    const tasks = host.state?.frameworks?.[0]?.tasks ?? [];
+    host.change("M-0", { tasks: tasks.map((task) => ({ ...task, state: "TASK_FINISHED" })) });
     await host.pass(9);
     const status = { task_id: { value: WEB }, state: "TASK_RUNNING", uuid: "dXVpZA==" };
     host.streams.get("M-0")?.to.event({ type: "UPDATE", update: { status } });

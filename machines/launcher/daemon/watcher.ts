@@ -15,6 +15,8 @@ export class Watcher {
   public askedAt = -Infinity;
   public readonly imageChecks: ImageChecks;
   private readonly shutdowns: Shutdowns;
+  /** The view of `state` alone. Its lists stay the same objects while Mesos gives the same answer, so parts can skip their work. */
+  private listed: View;
   private waiting: ((view: View) => void)[] = [];
   private isAsking = false;
   private restsUntil = 0;
@@ -24,7 +26,7 @@ export class Watcher {
     private readonly host: Host,
     private readonly onView: () => void,
   ) {
-    this.view = viewOf(undefined, host.clock.now());
+    this.view = this.listed = viewOf(undefined, host.clock.now());
     this.shutdowns = new Shutdowns(host, () => void this.refresh());
     this.imageChecks = new ImageChecks(host, () => void this.refresh());
   }
@@ -56,8 +58,12 @@ export class Watcher {
     const [began, now, waiting] = [clock.elapsed(), clock.now(), this.waiting.splice(0)];
     this.next = undefined;
     this.isAsking = true;
-    this.state = await mesos.state();
-    this.view = this.shutdowns.addTo(this.imageChecks.addTo(viewOf(this.state, now)));
+    const state = await mesos.state(this.state);
+    // A task without a status takes its time from the question.
+    const isSame = state === this.state && this.listed.tasks.every(({ startedAt }) => startedAt > 0);
+    this.listed = isSame ? { ...this.listed, askedAt: now } : viewOf(state, now);
+    this.state = state;
+    this.view = this.shutdowns.addTo(this.imageChecks.addTo(this.listed));
     this.askedAt = began;
     this.isAsking = false;
     const rest = Math.min(Math.max(REST.factor * (clock.elapsed() - began), REST.least), REST.most);

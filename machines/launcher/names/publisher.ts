@@ -13,7 +13,7 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   const { clock, files, paths, periods } = launcher.host;
   const folder = applicationsFolder(paths);
   let declared: string[][] = [];
-  let fed: MasterState | undefined;
+  let fed: { readonly state?: MasterState; readonly lacksAgents: boolean } | undefined;
 
   /** Another stack may have tasks in the same application. */
   const installed = () =>
@@ -25,10 +25,11 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
   function step(): undefined {
     const { view } = launcher;
     const state = writer.isWanted && view.leader !== undefined ? launcher.state : undefined;
-    if (state !== undefined && state === fed) return;
-    fed = state;
+    const lacksAgents = !isSettled(view, clock.now(), periods);
+    if (state !== undefined && state === fed?.state && lacksAgents === fed.lacksAgents) return;
+    fed = { state, lacksAgents };
     writer.set(NAMED_TASKS, state && taskRows(state));
-    writer.set(NAMED_PROCESSES, state && processRows(state, !isSettled(view, clock.now(), periods)));
+    writer.set(NAMED_PROCESSES, state && processRows(state, lacksAgents));
     const used = () => [...declared, ...view.tasks.map(({ names }) => names)].map((names) => ({ names }));
     writer.set(APPLICATIONS, state && applicationRows([...used(), ...installed()]));
   }

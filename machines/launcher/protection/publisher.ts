@@ -10,7 +10,7 @@ import {
 } from "../../runtime/feed/network-tables";
 import type { Rows } from "../../runtime/feed/table";
 import { hostOf, isLive } from "../../runtime/model/mesos-json";
-import { isSettled, type View } from "../../runtime/model/view";
+import { hasSameLists, isSettled, type View } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/broadcast";
 import { amendedNames, amendmentFile } from "../model/amendment";
@@ -109,7 +109,7 @@ export class ProtectionPublisher implements Part {
   }
 
   private publishedFor(view: View): Published {
-    if (view === this.published?.view) return this.published;
+    if (this.published?.view && hasSameLists(view, this.published.view)) return this.published;
     const agents = view.agents.map(({ endpoint }) => hostOf(endpoint)).filter(isAddress);
     const members = membersOf(this.newcomers.addTo(view));
     const oneOffs = servicesWithOneOffs(view);

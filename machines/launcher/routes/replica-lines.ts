@@ -1,4 +1,4 @@
-import { isSettled, type View } from "../../runtime/model/view";
+import { hasSameLists, isSettled, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { writeShared } from "./router";
 import { servedLines } from "./served";
@@ -41,7 +41,7 @@ export class ReplicaLines {
 
   private build(view: View, keepsEarlier: boolean, leaving: readonly string[]): void {
     const rest = `${keepsEarlier} ${leaving.join(" ")}`;
-    if (this.source?.view === view && this.source.rest === rest) return;
+    if (this.source?.rest === rest && hasSameLists(view, this.source.view)) return;
     const lines = servedLines(view.tasks, new Set(leaving), keepsEarlier ? this.lines : []);
     if (lines.join("\n") !== this.lines?.join("\n")) this.lines = lines;
     this.source = { view, rest };

@@ -252,6 +252,11 @@ export function isSettled({ leader }: View, now: number, periods: Periods): bool
   return leader !== undefined && (leader.lacking === 0 || now - leader.electedAt >= periods.SETTLE_SEC);
 }
 
+/** A quick test that only the time differs between two views. Another answer of Mesos brings another list of tasks. */
+export function hasSameLists(one: View, other: View): boolean {
+  return one.tasks === other.tasks && one.stopping === other.stopping;
+}
+
 /** Whether a task has been healthy for some seconds. One that has just come up may fail at once. Its agent's clock may be ahead. */
 export function isSteady({ isHealthy, since }: Task, now: number, seconds: number): boolean {
   return isHealthy && (since > now + 1 || now - since >= seconds);

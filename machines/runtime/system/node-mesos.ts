@@ -20,8 +20,8 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
   let leader: string | undefined;
   const masters = (): string[] => (addresses ? endpointsOf(addresses, leader) : mastersOf(host, leader));
   const ask = async (request: HttpRequest): Promise<string | undefined> =>
-    textOf(await askMesos(host, request));
-  const askLeader = async (request: Omit<HttpRequest, "endpoint">): Promise<string | undefined> => {
+    bodyOf(await askMesos(host, request))?.toString();
+  const askLeader = async (request: Omit<HttpRequest, "endpoint">): Promise<Buffer | undefined> => {
     const [queue, asked] = [masters(), new Set<string>()];
     for (let endpoint = queue.shift(); endpoint !== undefined; endpoint = queue.shift()) {
       if (asked.has(endpoint)) continue;
@@ -29,10 +29,10 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
       const answer = await askMesos(host, { ...request, endpoint });
       // Masters that a redirect names belong to the cluster, so they get the password too.
       if (answer?.redirect !== undefined) queue.unshift(answer.redirect);
-      const text = textOf(answer);
-      if (text === undefined) continue;
+      const body = bodyOf(answer);
+      if (body === undefined) continue;
       leader = endpoint;
-      return text;
+      return body;
     }
     leader = undefined;
     return undefined;
@@ -41,10 +41,19 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
     const answer = parseJson<{ get_tasks?: GetTasks }>(text);
     return answer && (answer.get_tasks ?? {});
   };
+  /** The answer from which each state was parsed. */
+  const bodies = new WeakMap<MasterState, Buffer>();
   return {
     masters,
-    state: async () => parseJson<MasterState>(await askLeader({ path: "/state", as: "operator" })),
-    tasks: async () => tasksIn(await askLeader(GET_TASKS)),
+    async state(last) {
+      const body = await askLeader({ path: "/state", as: "operator" });
+      if (body === undefined) return undefined;
+      if (last !== undefined && bodies.get(last)?.equals(body)) return last;
+      const state = parseJson<MasterState>(body.toString());
+      if (state instanceof Object) bodies.set(state, body);
+      return state;
+    },
+    tasks: async () => tasksIn((await askLeader(GET_TASKS))?.toString()),
     // An agent answers in turn, also requests that have timed out. If each of its tasks asked, all could time out for ever.
     agentState: oneAtATime(async (endpoint) =>
       parseJson(await ask({ endpoint, path: "/state", as: "operator" })),
@@ -63,10 +72,8 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
   };
 }
 
-function textOf(answer: HttpAnswer | undefined): string | undefined {
-  return answer !== undefined && answer.status >= 200 && answer.status < 300
-    ? answer.body.toString()
-    : undefined;
+function bodyOf(answer: HttpAnswer | undefined): Buffer | undefined {
+  return answer !== undefined && answer.status >= 200 && answer.status < 300 ? answer.body : undefined;
 }
 
 /** `etc/master` has the address of one master, or that of ZooKeeper, which runs on the same machines as the masters. */
@@ -114,7 +121,7 @@ function subscribe(host: Machine, endpoint: string, call: object, to: Subscripti
     close,
     async call(body) {
       const answer = await askMesos(host, { ...request, body, headers: { "Mesos-Stream-Id": stream } });
-      return textOf(answer) !== undefined;
+      return bodyOf(answer) !== undefined;
     },
   };
 }

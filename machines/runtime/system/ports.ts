@@ -162,8 +162,12 @@ export interface Subscription {
 export interface Mesos {
   /** The endpoints at which a master may answer: that of the last known leader, this host's, and the others. */
   masters(): string[];
-  /** `/state` of the leading master. */
-  state(): Promise<MasterState | undefined>;
+  /**
+   * `/state` of the leading master.
+   *
+   * @param last an earlier result. If the answer is the same, that object is returned, because parsing a large one is expensive
+   */
+  state(last?: MasterState): Promise<MasterState | undefined>;
   /** All that the leading master knows of tasks, with reasons and messages. */
   tasks(): Promise<GetTasks | undefined>;
   agentState(endpoint: string): Promise<AgentState | undefined>;

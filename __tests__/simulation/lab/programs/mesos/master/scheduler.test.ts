@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -96,6 +96,18 @@ async function subscribe(isMoving = false) {
 }
 
 describe("the launcher, with a new leader of the lab that speaks TLS", () => {
+  it("keeps the last state until the answer differs", async () => {
+    mkdirSync(join(directory, "etc"), { recursive: true });
+    writeFileSync(join(directory, "etc/master"), endpoint);
+    const first = await mesos.state();
+    const second = await mesos.state(first);
+    register("TASK_RUNNING");
+    const third = await mesos.state(second);
+
+    expect(second).toBe(first);
+    expect([first?.frameworks?.length, third?.frameworks?.length]).toEqual([0, 1]);
+  });
+
   it("gets the end of a task from the time of the election, which its agent keeps until the last subscriber acknowledges it", async () => {
     register("TASK_FAILED");
     const earlier = await subscribe();
