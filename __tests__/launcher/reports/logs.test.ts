@@ -45,6 +45,23 @@ describe("service-log", () => {
     );
   });
 
+  it("asks for the output of many replicas at once, and prints it in their order", async () => {
+    const numbers = Array.from({ length: 20 }, (_, index) => index + 1);
+    knows({ tasks: numbers.map((number) => run(`F${number}`, 10, `web-${number}-20260101000000`)) });
+    serveFiles(host, Object.fromEntries(numbers.map((number) => [`F${number}/stdout`, `${number}\n`])));
+    const { read } = host.mesos;
+    let [open, most] = [0, 0];
+    host.mesos.read = async (endpoint, path) => {
+      most = Math.max(most, ++open);
+      await host.clock.sleep(path.includes("/F1/") ? 0.2 : 0.01);
+      open--;
+      return read(endpoint, path);
+    };
+
+    expect((await log("web", 2)).stdout).toBe(numbers.map((one) => `web-${one} stdout | ${one}\n`).join(""));
+    expect(most).toBe(32);
+  });
+
   it("says if an agent serves no output of a replica", async () => {
     knows({ tasks: [run("F1")] });
     serveFiles(host, {});

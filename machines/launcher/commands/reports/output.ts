@@ -1,6 +1,8 @@
 import { type LogLines, logText } from "../../../../lib/contracts/requests/logs";
+import { cached } from "../../../runtime/model/cached";
 import { ownLines } from "../../../runtime/model/executor-lines";
 import { parseTaskId } from "../../../runtime/model/ids";
+import type { View } from "../../../runtime/model/view";
 import type { Context } from "../command";
 import { keyOf, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
 
@@ -14,14 +16,25 @@ interface Followed {
   unfinished: string;
 }
 
+/** The size of an output, and the lines of its last part. */
+interface End {
+  readonly output: Followed;
+  readonly size: number;
+  readonly last?: string[];
+}
+
 /** Prints the output of tasks line by line, each after a label such as `carts-1 stdout`, and remembers how far it has come. */
 export class TaskOutput {
   private readonly followed = new Map<string, Followed>();
+  /** Runs that are prepared at once share a view. */
+  private readonly view: () => Promise<View>;
 
   constructor(
     private readonly context: Context,
     private readonly emit = (lines: LogLines): void => context.print(logText(lines)),
-  ) {}
+  ) {
+    this.view = cached(context.clock, 0, () => context.launcher.view(context.periods.VIEW_SEC, ""));
+  }
 
   /**
    * Prints what is new in both outputs of a run, or their last lines if that number is given.
@@ -29,16 +42,27 @@ export class TaskOutput {
    * @param remark ends the label
    * @returns whether its agent has served either output
    */
-  public async print(run: Run, lines?: number, remark = ""): Promise<boolean> {
-    let isServed = false;
-    for (const stream of STREAMS) {
-      const output = await this.follow(run, stream, remark);
-      const size = await output?.file.size();
-      if (output === undefined || size === undefined) continue;
-      await this.printStream(output, size, lines);
-      isServed = true;
-    }
-    return isServed;
+  public async print(run: Run, lines?: number, remark?: string): Promise<boolean> {
+    return (await this.prepare(run, lines, remark))();
+  }
+
+  /**
+   * Reads the ends of both outputs, and returns the rest of `print`. Several runs can do this at once: it prints nothing, and keeps at
+   * most `PART_BYTES` of each output.
+   */
+  public async prepare(run: Run, lines?: number, remark = ""): Promise<() => Promise<boolean>> {
+    const ends = await Promise.all(
+      STREAMS.map(async (stream): Promise<End[]> => {
+        const output = await this.follow(run, stream, remark);
+        const size = await output?.file.size();
+        if (output === undefined || size === undefined) return [];
+        return [{ output, size, last: lines ? await output.file.linesBefore(size) : undefined }];
+      }),
+    );
+    return async () => {
+      for (const end of ends.flat()) await this.printStream(end, lines);
+      return ends.flat().length > 0;
+    };
   }
 
   /** Prints the last lines that have no end, of one run or of all. */
@@ -49,24 +73,23 @@ export class TaskOutput {
   }
 
   private async follow(run: Run, stream: Stream, remark: string): Promise<Followed | undefined> {
-    const { launcher, mesos, periods } = this.context;
     const id = parseTaskId(run.task);
     const label = `${id?.replica ?? run.task} ${stream}${remark}`;
     const key = keyOf(run);
     const known = this.followed.get(`${key} ${stream}`);
     if (known !== undefined) return known;
-    const { agents } = await launcher.view(periods.VIEW_SEC, id?.service);
+    const { agents } = await this.view();
     const agent = agents.find((one) => one.id === run.agent);
     if (agent === undefined) return undefined;
-    const file = new SandboxFile(mesos, agent.endpoint, run, stream);
+    const file = new SandboxFile(this.context.mesos, agent.endpoint, run, stream);
     const output = { label, key, file, offset: 0, unfinished: "" };
     this.followed.set(`${key} ${stream}`, output);
     return output;
   }
 
-  private async printStream(output: Followed, size: number, lines: number | undefined): Promise<void> {
+  private async printStream({ output, size, last }: End, lines: number | undefined): Promise<void> {
     if (lines !== undefined) {
-      const text = await output.file.tail(size, lines);
+      const text = await output.file.tail(size, lines, last);
       if (text === undefined) return;
       this.printText(output, text);
       output.offset = size;

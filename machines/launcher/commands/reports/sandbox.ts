@@ -55,11 +55,15 @@ export class SandboxFile {
     return text;
   }
 
-  /** The last lines that the service itself wrote before an offset. The last one may have no end. */
-  public async tail(size: number, count: number): Promise<string | undefined> {
+  /**
+   * The last lines that the service itself wrote before an offset. The last one may have no end.
+   *
+   * @param last the result of `linesBefore` for that offset, if it has been read
+   */
+  public async tail(size: number, count: number, last?: string[]): Promise<string | undefined> {
     if (count === 0) return "";
     for (let span = PART_BYTES; ; span *= 16) {
-      const lines = await this.linesBefore(size, span);
+      const lines = (span === PART_BYTES && last) || (await this.linesBefore(size, span));
       if (lines === undefined) return undefined;
       const unfinished = ownLines(lines.splice(-1)).filter((line) => line !== "");
       const own = [...ownLines(lines).map((line) => `${line}\n`), ...unfinished];
@@ -69,7 +73,7 @@ export class SandboxFile {
 
   /** Why the last health check failed, if the last part before an offset shows it. */
   public async failedCheck(size: number): Promise<string | undefined> {
-    const lines = (await this.linesBefore(size, PART_BYTES)) ?? [];
+    const lines = (await this.linesBefore(size)) ?? [];
     const last = (pattern: RegExp) => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []).pop();
     const failure = last(/ health_checker\.cpp:\d+\] (.* failed: .*)/);
     // Mesos takes the exit code of a command for a signal: 1 becomes "Hangup".
@@ -80,7 +84,7 @@ export class SandboxFile {
   }
 
   /** Leaves out the partial line at the beginning of the span. */
-  private async linesBefore(size: number, span: number): Promise<string[] | undefined> {
+  public async linesBefore(size: number, span = PART_BYTES): Promise<string[] | undefined> {
     const from = Math.max(0, size - span);
     return (await this.read(from, size))?.split("\n").slice(from > 0 ? 1 : 0);
   }

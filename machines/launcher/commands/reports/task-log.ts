@@ -11,6 +11,9 @@ import { keyOf, type Run } from "./sandbox";
 /** Number of times that an agent is asked for the rest of a run that has ended. */
 const MOST_TRIES = 3;
 
+/** Number of runs whose agents are asked at once. */
+const AT_ONCE = 16;
+
 export const taskLog: Handler<"service-log"> = {
   async run(context, { services: names, lines, follow }, emit) {
     requireCount(lines);
@@ -26,10 +29,15 @@ export const taskLog: Handler<"service-log"> = {
     const runs = services.flatMap((service) => lastRuns(byService.get(service.name) ?? [], service));
     const output = new TaskOutput(context, emit);
     const unserved = new Map<string, number>();
-    for (const { run, remark } of runs) {
-      if (await output.print(run, lines, remark)) continue;
-      context.log(`the agent of ${run.task} does not answer, or has no output of it`);
-      if (run.state === "TASK_RUNNING" || run.isCurrent !== true) unserved.set(keyOf(run), lines);
+    while (runs.length > 0) {
+      const prepared = runs
+        .splice(0, AT_ONCE)
+        .map(async ({ run, remark }) => ({ run, print: await output.prepare(run, lines, remark) }));
+      for (const { run, print } of await Promise.all(prepared)) {
+        if (await print()) continue;
+        context.log(`the agent of ${run.task} does not answer, or has no output of it`);
+        if (run.state === "TASK_RUNNING" || run.isCurrent !== true) unserved.set(keyOf(run), lines);
+      }
     }
     if (follow) await followRuns(context, services, output, attempts, unserved);
     output.flush();
