@@ -56,7 +56,7 @@ async function send({ wire, warn, site, request }: Session): Promise<void> {
   await wire.send(source);
   for await (const piece of paced(pieces)) {
     if (!Buffer.isBuffer(piece)) running ??= databases.runningAt(joined(root, piece.path));
-    await wire.send(piece);
+    await wire.queue(piece);
   }
   site.confirm();
   if (running !== undefined)

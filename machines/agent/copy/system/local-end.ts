@@ -96,7 +96,7 @@ export async function copyToAgents(
     }
     const sendAll = async () => {
       for await (const piece of paced(pieces, (one) => context.see(one, source)))
-        await each((wire) => wire.send(piece));
+        await each((wire) => wire.queue(piece));
       await each((wire) => wire.send("end"));
     };
     // Listening meanwhile notices a refusal while the input is silent.

@@ -22,10 +22,12 @@ export function readSource(
   const reason = whySkipped(site, root, type);
   if (reason !== undefined) throw new Error(`cannot copy ${quoted(typed)}: it is ${reason}`);
   if (type === "file" && force !== true) requireWhole(site, root);
+  // Each lookup then begins at the root of the copy.
+  const inner = type === "folder" ? { ...site, tree: site.tree.within(root) } : site;
   let bytes = 0;
-  for (const { size } of entriesOf(site, root, "", () => undefined)) bytes += size;
+  for (const { size } of entriesOf(inner, root, "", () => undefined)) bytes += size;
   const source = { kind: type === "folder" ? type : "file", name: sourceName(typed), bytes } as const;
-  return { source, root, pieces: piecesOf(site, root, warn) };
+  return { source, root, pieces: piecesOf(inner, root, warn) };
 }
 
 function whySkipped(site: Site, path: string, type: string): string | undefined {

@@ -135,7 +135,7 @@ export class Staging {
   /** The nearest existing folder above a path, and the path in its stage. */
   private locate(path: string): { folder: string; stats: fs.Stats; waiting: string } {
     const names = namesIn(path.slice(this.top.length));
-    let [folder, stats] = [this.top, this.tree.withFolder(this.top, (top) => fs.fstatSync(top))];
+    let [folder, stats] = [this.top, this.tree.at(this.top, (top) => fs.lstatSync(top))];
     for (; names.length > 1; names.shift()) {
       const next = joined(folder, names[0] ?? "");
       const inner = this.tree.stats(next);

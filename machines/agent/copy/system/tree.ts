@@ -83,9 +83,11 @@ export class AgentTree extends Tree {
   }
 
   protected inFolder<Result>(path: string, use: (folder: string) => Result): Result {
-    let descriptor = openFolder(`/proc/self/fd/${this.descriptor}/.`);
-    for (const name of namesIn(path.slice(this.top.length)))
-      descriptor = closing(descriptor, (above) => openFolder(raw(`/proc/self/fd/${above}/${name}`)));
+    const [first, ...names] = namesIn(path.slice(this.top.length));
+    if (first === undefined) return use(`/proc/self/fd/${this.descriptor}`);
+    const open = (above: number, name: string) => openFolder(raw(`/proc/self/fd/${above}/${name}`));
+    let descriptor = open(this.descriptor, first);
+    for (const name of names) descriptor = closing(descriptor, (above) => open(above, name));
     return closing(descriptor, (folder) => use(`/proc/self/fd/${folder}`));
   }
 }

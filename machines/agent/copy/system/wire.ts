@@ -7,8 +7,14 @@ import type { Entry, Pieces, Warn } from "../messages";
 /** Bytes after which used buffers are freed. */
 const COLLECT_BYTES = 2 << 20;
 
+/** Bytes of small pieces that share a write. */
+const BATCH_BYTES = 1 << 18;
+
 /** One end of a session. Each message is a line of JSON. A number announces that many bytes, and null is a sign of life. */
 export class Wire {
+  private isCorked = false;
+  private hasFailed = false;
+
   /** @param warn gets the other end's warnings */
   constructor(
     private readonly input: Input,
@@ -20,6 +26,23 @@ export class Wire {
     if (!Buffer.isBuffer(message)) return written(this.output, `${JSON.stringify(message)}\n`);
     this.output.write(`${message.length}\n`);
     return written(this.output, message);
+  }
+
+  /** Like `send`, but it waits only once for each batch. Otherwise each small file would cost three writes, and as many packets of SSH. */
+  public async queue(piece: Entry | Buffer): Promise<void> {
+    const { output } = this;
+    const bytes = output.writableLength + (Buffer.isBuffer(piece) ? piece.length : 0);
+    if (bytes >= BATCH_BYTES || this.hasFailed) return this.send(piece);
+    if (!this.isCorked) {
+      this.isCorked = true;
+      output.cork();
+      setImmediate(() => {
+        this.isCorked = false;
+        output.uncork();
+      });
+    }
+    // The caller reuses its buffer.
+    this.send(Buffer.isBuffer(piece) ? Buffer.from(piece) : piece).catch(() => (this.hasFailed = true));
   }
 
   public async receive<Message>(): Promise<Message> {
