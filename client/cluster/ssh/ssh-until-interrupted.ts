@@ -13,13 +13,14 @@ export const SIGNAL_MS = 100;
  * @returns the exit code: 0 after an interrupt or a success, 2 when ssh fails
  */
 export async function sshUntilInterrupted(args: readonly string[]): Promise<number> {
-  const child = spawn("ssh", args, { stdio: ["pipe", "inherit", "inherit"] });
   let interrupted = false;
   const interrupt = () => {
     interrupted = true;
     child.kill();
   };
+  // Before ssh starts, or a signal in between would leave it running.
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
+  const child = spawn("ssh", args, { stdio: ["pipe", "inherit", "inherit"] });
   const [code] = await once(child, "close");
   if (!interrupted && code === SSH_COULD_NOT_CONNECT) await sleep(SIGNAL_MS);
   if (!interrupted && code === SSH_COULD_NOT_CONNECT) explainFailedSsh(args);
