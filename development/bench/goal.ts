@@ -9,8 +9,8 @@ export interface Verdict {
 
 /** Results of one part of the benchmark. */
 export interface Findings {
-  /** The results, as Markdown. */
-  readonly text: string;
+  /** Results for the manual beside the verdicts, as Markdown. */
+  readonly text?: string;
   /** Further figures, which are printed but not written into the manual. */
   readonly details?: string;
   readonly verdicts: readonly Verdict[];

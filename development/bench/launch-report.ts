@@ -1,4 +1,4 @@
-import { atMost, type Findings, type Verdict } from "./goal";
+import { atMost, type Verdict } from "./goal";
 import type { LaunchRun } from "./launch-run";
 import { markdownTable } from "../results/markdown-table";
 import { ratio } from "./ratio";
@@ -25,7 +25,7 @@ export interface LaunchResults {
 }
 
 /** Formats the results as Markdown. */
-export function launchTables({ runs, ours, slow, chain }: LaunchResults): Pick<Findings, "text" | "details"> {
+export function launchTables({ runs, ours, slow, chain }: LaunchResults): string {
   const [our, slowly] = [runOf(runs, ours), runOf(runs, slow)];
   const ways = [...runs].map(([name, { figures }]) => [
     name,
@@ -38,15 +38,14 @@ export function launchTables({ runs, ours, slow, chain }: LaunchResults): Pick<F
     seconds(took),
     seconds(slowly.services[name] ?? NaN),
   ]);
-  const text = markdownTable(["way", "first deploy", "services alone", "second deploy", "destroy"], ways);
-  const details = [
+  return [
+    markdownTable(["way", "first deploy", "services alone", "second deploy", "destroy"], ways),
     connections(our),
     unchanged(our),
     `Longest chain of links: ${chain.services.join(", ")}. With a start of ${chain.startSec} s and ` +
       `${chain.stableSec} s of running it takes ${chainSeconds(chain)} s at the least.`,
     markdownTable(["service", "ours", `starts of ${chain.startSec} s`], services.sort()),
   ].join("\n\n");
-  return { text, details };
 }
 
 /** Compares the results with the goals of the project. */

@@ -44,7 +44,7 @@ export async function measureLaunch(): Promise<Findings> {
       stableSec: DEFAULT_PERIODS.CHECKED_SEC,
     },
   };
-  return { ...launchTables(results), verdicts: launchVerdicts(results) };
+  return { details: launchTables(results), verdicts: launchVerdicts(results) };
 }
 
 /** Ways with independent tasks: few, many, and many at Terraform's default parallelism. */

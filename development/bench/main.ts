@@ -5,6 +5,7 @@ import { ignoreClosedOutput } from "../../client/terminal/print";
 import { type Findings, verdictTable } from "./goal";
 import { measureAgents } from "./agents/agents";
 import { measureBoot } from "./boot/boot";
+import { measureCommands } from "./commands/commands";
 import { measureCompose } from "./compose/compose";
 import { COMPOSE_OPTIONS, selectionOf } from "./compose/selection";
 import { measureIsolation } from "./isolation/isolation";
@@ -17,16 +18,17 @@ import { measureSynth } from "./synth";
 import { measureUpdate } from "./update/update";
 
 const PAGE = join(__dirname, "../../docs/contributing/benchmarks.md");
-/** Each takes the path of a real program. A part gets them in this order. */
-const PROGRAM_OPTIONS = ["--mesos-master=", "--mesos-dns="];
+/** Takes the path of the real program. */
+const MESOS_MASTER = "--mesos-master=";
 
-type Part = (...programs: (string | undefined)[]) => Promise<Findings>;
+type Part = (mesosMaster?: string) => Promise<Findings>;
 const PARTS: Readonly<Record<string, Part>> = {
   synth: measureSynth,
   launch: measureLaunch,
   launcher: measureLauncher,
   update: measureUpdate,
   compose: () => measureCompose(selectionOf(process.argv)),
+  commands: measureCommands,
   boot: measureBoot,
   agents: measureAgents,
   jobs: measureJobs,
@@ -45,20 +47,20 @@ async function main(args: readonly string[]): Promise<void> {
   const known = [
     ...Object.keys({ ...PARTS, ...ALIASES }),
     "--write",
-    ...PROGRAM_OPTIONS.map((one) => `${one}PATH`),
+    `${MESOS_MASTER}PATH`,
     ...ofCompose.map((one) => `${one}…`),
   ];
   const unknown = args.find(
-    (arg) => !known.includes(arg) && ![...PROGRAM_OPTIONS, ...ofCompose].some((one) => arg.startsWith(one)),
+    (arg) => !known.includes(arg) && ![MESOS_MASTER, ...ofCompose].some((one) => arg.startsWith(one)),
   );
   if (unknown !== undefined) {
     throw new Error(`arguments must be of ${known.join(", ")}, got ${JSON.stringify(unknown)}`);
   }
   forgetSettings();
   const named = args.filter((arg) => !arg.startsWith("--"));
-  const programs = PROGRAM_OPTIONS.map((one) => args.find((arg) => arg.startsWith(one))?.slice(one.length));
+  const mesosMaster = args.find((arg) => arg.startsWith(MESOS_MASTER))?.slice(MESOS_MASTER.length);
   for (const part of named.length > 0 ? named : USUAL) {
-    await play(ALIASES[part] ?? part, args.includes("--write"), programs);
+    await play(ALIASES[part] ?? part, args.includes("--write"), mesosMaster);
   }
 }
 
@@ -68,9 +70,9 @@ function forgetSettings(): void {
   for (const name of names) Reflect.deleteProperty(process.env, name);
 }
 
-async function play(part: string, write: boolean, programs: Parameters<Part>): Promise<void> {
-  const { text, details, verdicts, pictures = {} } = await (PARTS[part] as Part)(...programs);
-  const results = [`Machine: ${machine()}.`, text, verdictTable(verdicts)].join("\n\n");
+async function play(part: string, write: boolean, mesosMaster?: string): Promise<void> {
+  const { text, details, verdicts, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
+  const results = [`Machine: ${machine()}.`, text, verdictTable(verdicts)].filter(Boolean).join("\n\n");
   process.stdout.write(`${results}\n\n`);
   if (details !== undefined) process.stdout.write(`${details}\n\n`);
   if (write) {

@@ -1,5 +1,6 @@
 import type { SpawnOptions } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { orIfGone, processFile } from "../../simulation/aws/account/process-family";
 
 /** A measured process has a session of its own, like a service of a real machine. */
 export const AS_SERVICE: SpawnOptions = { detached: true, stdio: ["ignore", "ignore", "inherit"] };
@@ -17,6 +18,15 @@ export function processorSec({ pid }: Process): number {
     .replace(/^.*\) /, "")
     .split(" ");
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SEC;
+}
+
+/** The same with all its descendants that still run. */
+export function familySec(pid: number): number {
+  const children = orIfGone(() => readdirSync(`/proc/${pid}/task`), []).flatMap(
+    (thread) => processFile(pid, `task/${thread}/children`).match(/\d+/g) ?? [],
+  );
+  const ofChildren = children.reduce((sum, child) => sum + familySec(Number(child)), 0);
+  return ofChildren + orIfGone(() => processorSec({ pid }), 0);
 }
 
 /** The share of one processor that each group of processes uses while something happens. */

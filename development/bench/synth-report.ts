@@ -1,5 +1,5 @@
 import type { Medians } from "./comparison";
-import { atLeast, atMost, type Findings, type Verdict } from "./goal";
+import { atLeast, atMost, type Verdict } from "./goal";
 import { markdownTable } from "../results/markdown-table";
 import type { Measurement } from "./measurement";
 import { ratio } from "./ratio";
@@ -16,12 +16,7 @@ export interface SynthResults {
 }
 
 /** Formats the results as Markdown tables. */
-export function synthTables({
-  ways,
-  ourWay,
-  agents,
-  tasks,
-}: SynthResults): Pick<Findings, "text" | "details"> {
+export function synthTables({ ways, ourWay, agents, tasks }: SynthResults): string {
   const ours = ways.get(ourWay) as Measurement;
   const rows = [...ways].map(([name, { seconds, peakMiB }]) => [
     name,
@@ -30,12 +25,12 @@ export function synthTables({
     `${(peakMiB / ours.peakMiB).toFixed(1)} ×`,
   ]);
   const [ofAgents, ofTasks] = [agents, tasks].map((curve) => ratio(at(curve, 1000).seconds, ours.seconds));
-  const text = [
+  return [
     markdownTable(["way", "time, ratio to ours", "peak memory", "memory, ratio to ours"], rows),
     `1000 agents take ${ofAgents} the time of ours, and 1000 \`MesosTask\`s ${ofTasks}.`,
-  ];
-  const details = [curveTable("agents", "an agent", agents), curveTable("`MesosTask`s", "a task", tasks)];
-  return { text: text.join("\n\n"), details: details.join("\n\n") };
+    curveTable("agents", "an agent", agents),
+    curveTable("`MesosTask`s", "a task", tasks),
+  ].join("\n\n");
 }
 
 /** Compares the results with the goals of the project. */

@@ -30,7 +30,7 @@ export async function measureSynth(): Promise<Findings> {
       agents: await curve((count) => agentsApp(count, copy)),
       tasks: await curve((count) => tasksApp(count, copy)),
     };
-    return { ...synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
+    return { details: synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }

@@ -9,7 +9,7 @@ describe("the report of the isolation", () => {
       { withRules: 20, without: 10 },
     ];
 
-    const { text, verdicts } = isolationReport({
+    const { details, verdicts } = isolationReport({
       agents: 50,
       transfers: [{ mtu: 1376, pairs }],
       settings: {
@@ -26,6 +26,6 @@ describe("the report of the isolation", () => {
       ["5.00", true],
       ["121.0", false],
     ]);
-    expect(text).toContain("| 1.00 ×, 1.00 × | 1.00 ×, 4.00 × |");
+    expect(details).toContain("| 1.00 ×, 1.00 × | 1.00 ×, 4.00 × |");
   });
 });

@@ -2,9 +2,7 @@ import { launchTables, launchVerdicts, type LaunchResults } from "../../../devel
 
 describe("the report on launches", () => {
   it("compares every way with ours, and reports connections, the longest chain and each service", () => {
-    const { text, details } = launchTables(results());
-
-    expect(text).toBe(
+    expect(launchTables(results())).toBe(
       [
         "| way | first deploy | services alone | second deploy | destroy |",
         "| --- | ---: | ---: | ---: | ---: |",
@@ -13,10 +11,7 @@ describe("the report on launches", () => {
         "| few | 1.00 × | 0.63 × | 0.25 × | 0.31 × |",
         "| many | 1.00 × | 1.56 × | 0.25 × | 0.31 × |",
         "| waves | 1.00 × | 5.94 × | 0.25 × | 0.31 × |",
-      ].join("\n"),
-    );
-    expect(details).toBe(
-      [
+        "",
         "SSH connections: 12 in the first deploy, 7 of them for the services and their launcher (3.5 a service); 0 in " +
           "the second; 3 in the destroy.",
         "",

@@ -2,9 +2,7 @@ import { type SynthResults, synthTables, synthVerdicts } from "../../../developm
 
 describe("the report on synths", () => {
   it("compares every way with ours, and prints the time per agent and per task", () => {
-    const { text, details } = synthTables(results());
-
-    expect(text).toBe(
+    expect(synthTables(results())).toBe(
       [
         "| way | time, ratio to ours | peak memory | memory, ratio to ours |",
         "| --- | ---: | ---: | ---: |",
@@ -12,10 +10,7 @@ describe("the report on synths", () => {
         "| stock | 20.0 × | 1500 MiB | 15.0 × |",
         "",
         "1000 agents take 8.00 × the time of ours, and 1000 `MesosTask`s 4.00 ×.",
-      ].join("\n"),
-    );
-    expect(details).toBe(
-      [
+        "",
         "| agents | time | time an agent | peak memory |",
         "| --- | ---: | ---: | ---: |",
         "| 100 | 1.00 s | 10.0 ms | 120 MiB |",

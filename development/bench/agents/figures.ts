@@ -1,26 +1,19 @@
 import { SIZE } from "../large-cluster";
 
-/** The size of the cluster in each kind of trial. With more agents, the earlier release would need minutes for each change. */
+/** The size of the cluster in each kind of trial. */
 export const CLUSTERS = {
   small: { tasks: 15, agents: 3 },
   agent: { tasks: SIZE, agents: 50 },
   leader: { tasks: SIZE, agents: SIZE },
 };
 
-/** One cluster, with the code of one version. */
+/** One cluster. */
 export interface Trial {
   readonly kind: keyof Figures;
   readonly tasks: number;
   readonly agents: number;
-  /** Otherwise it is the earlier release. */
-  readonly isOurs: boolean;
-  /** The folder `lib` of that version, and the folder with its built launcher. */
-  readonly library: string;
-  readonly launcher: string;
   /** An empty control group of version 2, for the units of the agent. */
   readonly group: string;
-  /** The real program. Without it, an agent of the earlier release has no name server. */
-  readonly mesosDns?: string;
 }
 
 /** A number for each unit of an agent, with all its processes and their children. */
@@ -42,7 +35,7 @@ export interface Requests {
   readonly perSec: number;
 }
 
-/** The results of one version, by the kind of trial. Shares are of one processor. */
+/** The results, by the kind of trial. Shares are of one processor. */
 export interface Figures {
   readonly agent: {
     readonly restShare: ByUnit;
@@ -67,6 +60,6 @@ export interface Figures {
 export interface Prices {
   /** To build `/state` of the large cluster, without sending it. */
   readonly buildSec: number;
-  /** To send one answer, for each list of requests. */
-  readonly sendSec: readonly (readonly number[])[];
+  /** To send one answer, for each kind of request. */
+  readonly sendSec: readonly number[];
 }

@@ -33,7 +33,7 @@ const labelsOf = (number: number) => ({
 });
 const mesos = new CountingMesos(trial.tasks, trial.agents, labelsOf);
 const master = new RoutedMaster(`${folder}/master`, mesos, names);
-const agent = new MeasuredAgent(`${folder}/agent`, trial);
+const agent = new MeasuredAgent(`${folder}/agent`, trial.group);
 
 function until(what: string, holds: () => unknown): Promise<void> {
   return within(LIMIT_SEC, what, async () => {
@@ -49,7 +49,7 @@ const has = (file: string, text: string) => readFileSync(`/run/${file}`, "utf8")
 async function start(): Promise<void> {
   createServer((_, response) => response.end()).listen(PORT);
   mesos.run = master.path("run");
-  master.launch(trial, names);
+  master.launch(names);
   await until("the takeover of all tasks", () => mesos.isHeld && master.read("run/mesos-routes/lag"));
   const own = mesos.tasksOn(AGENT);
   agent.start(own);
@@ -59,7 +59,7 @@ async function start(): Promise<void> {
   await until("the agent's certificates", () => has("mesos-router/private/certificates.list", " app0."));
   await until("the agent's router", configuration);
   const others = mesos.state.agents.map(({ address }) => address).filter((one) => one !== AGENT);
-  if (trial.isOurs) await connectAgents(master.host, others);
+  await connectAgents(master.host, others);
   await until("the end of the agent's start", async () =>
     Object.values((await costOf(() => sleep(1000))).usedSec).every((used) => used < 0.1),
   );

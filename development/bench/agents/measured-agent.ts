@@ -8,13 +8,13 @@ import { MASTER } from "../launcher/bench-mesos";
 import { MachineFolder } from "../machine-folder";
 import { memoryKiB } from "../measured-process";
 import { AGENT_LOGIN } from "./counting-mesos";
-import type { ByUnit, Memory, Trial } from "./figures";
-import { installRouter, ROUTER } from "./routed-master";
+import type { ByUnit, Memory } from "./figures";
+import { installRouter, LIBRARY, ROUTER } from "./routed-master";
 
 export const AGENT = "10.0.0.1";
 
-/** All units with a loop that an agent of either version has, apart from those that talk to AWS. */
-const UNITS = ["dns", "network", "protection", "aliases", "router-follow", "logs", "metrics", "reboots"];
+/** All units with a loop that an agent has, apart from those that talk to AWS. */
+const UNITS = ["dns", "network", "router-follow", "logs", "metrics", "reboots"];
 const SETTINGS = {
   NODE_ROLE: "agent",
   NODE_ADDRESS: AGENT,
@@ -22,40 +22,24 @@ const SETTINGS = {
   MASTERS: MASTER,
   WEAVE_RANGE: "10.32.0.0/12",
 };
-/** As `role.sh` of the earlier release has them, with the master in the place of ZooKeeper. */
-export const MESOS_DNS = {
-  masters: [`${MASTER}:5050`],
-  stateTimeoutSeconds: 3,
-  IPSources: ["netinfo"],
-  refreshSeconds: 2,
-  ttl: 5,
-  domain: "weave.local",
-  listener: AGENT,
-  resolvers: [SETTINGS.NODE_RESOLVERS],
-  httpon: false,
-  mesosAuthentication: "basic",
-  mesosCredentials: { principal: "mesos-dns", secret: "bench" },
-};
 
-/** The real units of one version, at their real paths in the namespaces of this process. */
+/** The real units of an agent, at their real paths in the namespaces of this process. */
 export class MeasuredAgent extends MachineFolder {
   constructor(
     folder: string,
-    private readonly trial: Trial,
+    private readonly group: string,
   ) {
     super(folder);
     const copy = (from: string, to: string) =>
       fs.cpSync(from, this.path(to), { recursive: true, dereference: true });
-    for (const part of ["common", "agent"]) copy(`${trial.library}/machine/rootfs/${part}`, "");
-    installRouter(this, trial.library);
+    for (const part of ["common", "agent"]) copy(`${LIBRARY}/machine/rootfs/${part}`, "");
+    installRouter(this);
     copy(this.path(`${ROUTER}/systemd`), "etc/systemd/system");
     // A copy, so that the agent shares its pages with no other process of this computer.
     copy(process.execPath, `${ROUTER}/bin/node`);
-    if (trial.mesosDns !== undefined) copy(trial.mesosDns, `${ROUTER}/bin/mesos-dns`);
     for (const root of ["opt/cdktf-mesos", ROUTER]) this.write(`${root}/lib/agent.js`, programText("agent"));
     const lines = Object.entries(SETTINGS).map(([name, value]) => `${name}="${value}"\n`);
     this.write("etc/cdktf-mesos/node.env", lines.join(""));
-    this.write("etc/cdktf-mesos/mesos-dns.json", JSON.stringify(MESOS_DNS));
     this.write("etc/cdktf-mesos/secrets/curl", `user = "${AGENT_LOGIN}"\n`);
     this.write("etc/cdktf-mesos/secrets/weave", WEAVE_SECRET);
   }
@@ -66,18 +50,17 @@ export class MeasuredAgent extends MachineFolder {
   }
 
   start(tasks: readonly Task[]): void {
-    const { group, isOurs, mesosDns } = this.trial;
     const PATH = `${join(__dirname, "bin")}:/${ROUTER}/bin:${process.env.PATH}`;
     const env = { ...SETTINGS, PATH, LOG: this.path("log"), CREDENTIALS_DIRECTORY: "/etc/cdktf-mesos" };
-    execFileSync("become-agent", [this.folder, group, ...tasks.map(({ container }) => container)], { env });
+    execFileSync("become-agent", [this.folder, this.group, ...tasks.map(({ container }) => container)], {
+      env,
+    });
     for (const { container, info, statuses } of tasks)
       fs.writeFileSync(
         `/run/cdktf-mesos-aliases/tasks/${container}`,
         `group0 ${statuses[0]?.container?.address} ${info.name}\n`,
       );
-    const wanted = UNITS.filter((name) => name !== "dns" || isOurs || mesosDns !== undefined);
-    for (const unit of wanted.map((name) => `mesos-${name}.service`))
-      if (this.read(`etc/systemd/system/${unit}`) !== "") execFileSync("systemctl", ["start", unit], { env });
+    for (const name of UNITS) execFileSync("systemctl", ["start", `mesos-${name}.service`], { env });
   }
 
   /** The processor time so far, in seconds. */

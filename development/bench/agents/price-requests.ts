@@ -66,12 +66,9 @@ async function measure(): Promise<Prices> {
   }
 
   await within(LIMIT_SEC, "the start of the master", () => ask("/state"));
-  const sendSec: number[][] = [];
-  for (const requests of JSON.parse(requestsText) as Requests[][]) {
-    const prices: number[] = [];
-    for (const { bytes, isReusing } of requests) prices.push(await priceOfFile(bytes, isReusing));
-    sendSec.push(prices);
-  }
+  const sendSec: number[] = [];
+  for (const { bytes, isReusing } of JSON.parse(requestsText) as Requests[])
+    sendSec.push(await priceOfFile(bytes, isReusing));
   if (mesosMaster !== undefined) await returnAgents();
   await within(LIMIT_SEC, "the master's rest", async () => {
     if ((await sleep(500, processorSec(master))) + 0.015 < processorSec(master))

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync } from "node:fs";
+import { cpSync } from "node:fs";
+import { join } from "node:path";
 import { deriveKeys } from "../../../machines/runtime/router/keys";
 import { formatCertificates } from "../../../machines/runtime/router/certificates";
 import { pathsOf } from "../../../machines/runtime/model/paths";
@@ -8,11 +9,11 @@ import { share } from "../../../machines/launcher/routes/router";
 import { nodeDisk } from "../../../machines/runtime/system/node-disk";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { AmendingMaster } from "../isolation/amending-master";
-import { GENERATION, type Labels, PORT, taskInfo } from "../large-cluster";
+import { GENERATION, type Labels, PORT } from "../large-cluster";
 import { SCRIPTS } from "../launcher/launchers";
 import type { MachineFolder } from "../machine-folder";
-import type { Trial } from "./figures";
 
+export const LIBRARY = join(__dirname, "../../../lib");
 export const ROUTER = "opt/cdktf-mesos/router";
 const SECRET = "bench";
 const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
@@ -44,22 +45,18 @@ function routesOf(name: string, path = ""): string {
   return JSON.stringify({ copies: 1, routes: [route] });
 }
 
-export function installRouter(machine: MachineFolder, library: string): void {
-  // The baseline is an earlier release, which has it elsewhere.
-  const folder = existsSync(`${library}/mesos/access`) ? "access/routes" : "routes";
-  cpSync(`${library}/mesos/${folder}/node`, machine.path(ROUTER), { recursive: true });
+export function installRouter(machine: MachineFolder): void {
+  cpSync(`${LIBRARY}/mesos/access/routes/node`, machine.path(ROUTER), { recursive: true });
   machine.write("etc/cdktf-mesos/router/secret", `${SECRET}\n`);
   machine.write("etc/cdktf-mesos/router/settings.json", '{"behindHttps":false}');
 }
 
-/** A master whose services each have a route with a certificate, an alias, three enforced links and, in our version, a fixed address. */
+/** A master whose services each have a route with a certificate, an alias, three enforced links and a fixed address. */
 export class RoutedMaster extends AmendingMaster {
   readonly host = { files: nodeDisk, paths: pathsOf(this.root, this.folder) };
-  private isOurs = true;
 
-  launch({ library, launcher, isOurs }: Trial, names: readonly string[]): void {
-    this.isOurs = isOurs;
-    installRouter(this, library);
+  launch(names: readonly string[]): void {
+    installRouter(this);
     this.write(
       `${ROUTER}/lib/router.sh`,
       this.read(`${ROUTER}/lib/router.sh`).replace(PATHS, `${this.folder}$&`),
@@ -76,45 +73,22 @@ export class RoutedMaster extends AmendingMaster {
         port: PORT,
       })),
     });
-    this.preset(
-      new Map(names.map((name, number) => [name, policyOf(number)])),
-      isOurs ? { address: { graceSec: 3 } } : {},
-    );
+    this.preset(new Map(names.map((name, number) => [name, policyOf(number)])), { address: { graceSec: 3 } });
     this.shareCertificates(names);
-    this.installOurs(launcher)();
+    this.install()();
   }
 
   /** Deploys the second version of a service. If it has that already, only the path of its route changes. */
   async deploy(name: string, labels: Labels, path?: string): Promise<void> {
+    const upload = JSON.stringify({ spec: specOf(name, labels, path) });
     const generation = Number(GENERATION) + 1;
-    if (this.isOurs) {
-      const upload = JSON.stringify({ spec: specOf(name, labels, path) });
-      return this.command(
-        "api",
-        "install-service",
-        `name=${name}`,
-        `generation=${generation}`,
-        `upload=${upload}`,
-      );
-    }
-    const info = taskInfo(name, "", labels);
-    const resources = Object.entries({ cpus: 0.2, mem: 256 }).map(([kind, value]) => ({
-      name: kind,
-      type: "SCALAR",
-      scalar: { value },
-    }));
-    const uploaded = { labels: info.labels?.labels?.filter(({ key }) => !key.endsWith(":definition")) };
-    const definition = {
-      ...info,
-      task_id: { value: `${name}-1` },
-      labels: uploaded,
-      resources,
-      command: { shell: false },
-      discovery: undefined,
-    };
-    this.write("upload.json", JSON.stringify(definition));
-    this.write("upload.routes", routesOf(name, path));
-    await this.command("install-service", name, this.path("upload.json"), String(generation));
+    await this.command(
+      "api",
+      "install-service",
+      `name=${name}`,
+      `generation=${generation}`,
+      `upload=${upload}`,
+    );
   }
 
   /** All names get the same certificate, which HAProxy loads once for each of them. */

@@ -4,12 +4,11 @@ import type { BootRun, Span } from "./boot-run";
 import type { Row } from "./waterfall";
 import { ratio } from "../ratio";
 
-/** Deploys with the first release and with this version, and the boots of as many plain machines. */
+/** Two deploys, and the boots of as many plain machines. */
 export interface BootResults {
   readonly floorSeconds: number;
-  readonly released: BootRun;
   readonly ours: BootRun;
-  /** A deploy with this version, onto machines whose image has all programs. */
+  /** A deploy onto machines whose image has all programs. */
   readonly prepared: BootRun;
 }
 
@@ -19,31 +18,24 @@ const STEPS = ["until cloud-init runs our command", "install-node", "waits for i
 const SERVICE = /^SockShop\/(\w+)\/Resource$/;
 
 /** Formats the results as Markdown. */
-export function bootTables({ floorSeconds, released, ours, prepared }: BootResults): string {
+export function bootTables({ floorSeconds, ours, prepared }: BootResults): string {
   const rows: [string, (run: BootRun) => number][] = [
     ["from nothing to an open shop", ({ seconds }) => seconds],
     ["until a machine runs our command", (run) => mean(run, "until cloud-init runs our command")],
     ["installation of a machine's packages", packagesPart],
     ["from the first service to the last", servicesPart],
   ];
-  const table = markdownTable(
-    ["part", "first release", "now", "now to first release", "with a prepared image"],
-    rows.map(([name, figure]) => [
-      name,
-      ...[released, ours].map((run) => ratio(figure(run), released.seconds)),
-      (figure(ours) / figure(released)).toFixed(2),
-      ratio(figure(prepared), released.seconds),
-    ]),
+  return markdownTable(
+    ["time, to that of plain machines", "ours", "with a prepared image"],
+    rows.map(([name, figure]) => [name, ...[ours, prepared].map((run) => ratio(figure(run), floorSeconds))]),
   );
-  const floor = `Six plain machines that only install the same packages of Debian need ${ratio(floorSeconds, released.seconds)} the baseline.`;
-  return `${table}\n\n${floor}`;
 }
 
 /** Compares the results with the goals of the project. */
-export function bootVerdicts({ released, ours }: BootResults): Verdict[] {
+export function bootVerdicts({ floorSeconds, ours }: BootResults): Verdict[] {
   return [
-    atMost(0.5, "times the first release's time to an open shop", ours.seconds / released.seconds),
-    atMost(0.5, "times its time to install packages", packagesPart(ours) / packagesPart(released)),
+    atMost(1.8, "times the baseline to an open shop", ours.seconds / floorSeconds),
+    atMost(0.5, "times the baseline for a machine's packages", packagesPart(ours) / floorSeconds),
   ];
 }
 

@@ -1,8 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeMachineImage } from "../../../__tests__/drills/changes/machine-image";
-import { checkOutRelease } from "../../package/extract-commit";
 import type { Findings } from "../goal";
 import { bootTables, bootVerdicts, timeline } from "./boot-report";
 import { bootOnce } from "./boot-run";
@@ -13,22 +12,19 @@ import { waterfall } from "./waterfall";
 const REPOSITORY = join(__dirname, "../../..");
 const PICTURE = "boot.svg";
 
-/** Measures the time from nothing to an open shop, on machines that boot: with the first release, and with this version. */
+/** Measures the time from nothing to an open shop, on machines that boot, beside plain machines that only install packages. */
 export async function measureBoot(): Promise<Findings> {
   const directory = mkdtempSync(join(tmpdir(), "boot-"));
   try {
-    const release = join(directory, "1");
-    mkdirSync(release);
-    checkOutRelease(release);
     const disk = join(directory, "image");
-    const floorSeconds = await floorOnce(join(directory, "2"));
-    const released = await bootOnce(release);
+    const floorSeconds = await floorOnce(join(directory, "1"));
     const ours = await bootOnce(REPOSITORY);
-    await measureInLab(join(directory, "3"), ({ lab, standIns }) => makeMachineImage(lab, standIns, disk));
+    await measureInLab(join(directory, "2"), ({ lab, standIns }) => makeMachineImage(lab, standIns, disk));
     const prepared = await bootOnce(REPOSITORY, { disk, addresses: ours.addresses });
-    const results = { floorSeconds, released, ours, prepared };
+    const results = { floorSeconds, ours, prepared };
     return {
-      text: `${bootTables(results)}\n\n![what each machine does, and when](${PICTURE})`,
+      text: `![what each machine does, and when](${PICTURE})`,
+      details: bootTables(results),
       verdicts: bootVerdicts(results),
       pictures: { [PICTURE]: waterfall(timeline(results.ours)) },
     };

@@ -52,7 +52,7 @@ export function isolationReport({ agents, transfers, settings }: IsolationFigure
   const modes = (Object.keys(TITLES) as Setting[]).map((one) => settings[one]);
   const row = (what: string, format: (figures: SettingFigures) => string) => [what, ...modes.map(format)];
   const most = (figure: (figures: SettingFigures) => number) => Math.max(...modes.map(figure));
-  const text = [
+  const table = [
     `${SIZE} tasks run on ${agents} agents.`,
     markdownTable(
       ["figure", ...Object.values(TITLES)],
@@ -66,8 +66,8 @@ export function isolationReport({ agents, transfers, settings }: IsolationFigure
     ),
   ].join("\n\n");
   return {
-    text,
     details: [
+      `${table}\n`,
       ...transfers.map(({ mtu, pairs }) => {
         const gigabits = median(pairs.map(({ without }) => without)) / 1e9;
         return `MTU ${mtu}: ${gigabits.toFixed(1)} Gbit/s without rules; ratios ${listed(ratiosOf(pairs))}`;

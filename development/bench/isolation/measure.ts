@@ -113,7 +113,7 @@ async function measureSetting(setting: Setting): Promise<SettingFigures> {
 
 async function measure(): Promise<IsolationFigures> {
   master.preset(policiesIn("enforce"));
-  master.installOurs()();
+  master.install()();
   await agent.start();
   for (const { service, address, container } of own) await agent.add(service, address, [1], { container });
   await within(LIMIT_SEC, "the takeover of all tasks", () => {

@@ -38,7 +38,7 @@ export async function measureJobs(): Promise<Findings> {
   );
   const due = JOBS * MINUTES;
   return {
-    text: [
+    details: [
       `To ask all ${SIZE} agents after an election takes ${ratio(figures.censusSec, figures.baselineSec)} the baseline. ` +
         `For ${runs} runs, the two masters send ${figures.agentRequests} further requests to agents.`,
       markdownTable(["master", "of one processor", "ratio"], rows),

@@ -1,12 +1,8 @@
-import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings } from "../goal";
-import { ratio } from "../ratio";
 
-/** One measurement of one launcher. */
+/** One measurement of the launcher. */
 export interface Trial {
   readonly kind: "rest" | "speed";
-  /** Otherwise it is the earlier release. */
-  readonly isOurs: boolean;
   readonly tasks: number;
   /** The real program. Without it, Mesos is simulated. */
   readonly mesosMaster?: string;
@@ -17,8 +13,6 @@ export interface RestFigures {
   /** Of one processor. */
   readonly share: number;
   readonly memoryMiB: number;
-  /** How many tasks ran. */
-  readonly running: number;
 }
 
 /** Seconds until all tasks run, and until a killed one runs again. */
@@ -27,54 +21,27 @@ export interface SpeedFigures {
   readonly restartSec: number;
 }
 
-/** All measurements of both launchers. */
+/** All measurements of the launcher. */
 export interface LauncherResults {
-  readonly release: string;
+  /** Whether the speed is that with a real Mesos. */
   readonly isReal: boolean;
-  readonly rest: readonly {
-    readonly tasks: number;
-    /** The goal, in percent of one processor. */
-    readonly most: number;
-    readonly ours: RestFigures;
-    readonly earlier?: RestFigures;
-  }[];
-  readonly speed: { readonly tasks: number; readonly ours: SpeedFigures; readonly earlier: SpeedFigures };
+  /** `most` is the goal, in percent of one processor. */
+  readonly rest: readonly (RestFigures & { readonly tasks: number; readonly most: number })[];
+  readonly speed: SpeedFigures & { readonly tasks: number };
 }
 
-/** Formats the results as Markdown, and compares them with the goals. */
-export function launcherFindings({ release, isReal, rest, speed }: LauncherResults): Findings {
-  const restRows = (what: string, format: (figures: RestFigures) => string) =>
-    rest.map(({ tasks, ours, earlier }) => [
-      `${what}, ${tasks} tasks`,
-      earlier === undefined ? "not tried" : format(earlier) + shortfall(earlier, tasks),
-      format(ours),
-    ]);
-  const speedRow = (what: string, figure: keyof SpeedFigures) => [
-    what,
-    ...[speed.earlier, speed.ours].map((figures) => ratio(figures[figure], speed.earlier[figure])),
-  ];
-  const rows = [
-    ...restRows("one processor at rest", ({ share }) => `${(share * 100).toFixed(1)} %`),
-    ...restRows("memory", ({ memoryMiB }) => `${memoryMiB.toFixed(0)} MiB`),
-    speedRow("time until a killed task runs again", "restartSec"),
-    speedRow(`time until ${speed.tasks} tasks run`, "startSec"),
-  ];
+/** Compares the results with the goals. */
+export function launcherFindings({ isReal, rest, speed }: LauncherResults): Findings {
   return {
-    text: [
-      `The last two rows are with a ${isReal ? "real" : "simulated"} Mesos.`,
-      markdownTable(["figure", `the scripts of ${release}`, "now"], rows),
-    ].join("\n\n"),
+    text: `The starts use a ${isReal ? "real" : "simulated"} Mesos.`,
+    details: rest.map(({ tasks, memoryMiB }) => `${tasks} tasks: ${memoryMiB.toFixed(0)} MiB`).join("\n"),
     verdicts: [
-      ...rest.map(({ tasks, most, ours }) =>
-        atMost(most, `% of one processor with ${tasks} tasks`, ours.share * 100),
+      ...rest.map(({ tasks, most, share }) =>
+        atMost(most, `% of one processor with ${tasks} tasks`, share * 100),
       ),
-      ...rest.slice(-1).map(({ tasks, ours }) => atMost(120, `MiB with ${tasks} tasks`, ours.memoryMiB)),
-      atMost(2, "s until a killed task runs again", speed.ours.restartSec),
-      atMost(10, `s until ${speed.tasks} tasks run`, speed.ours.startSec),
+      ...rest.slice(-1).map(({ tasks, memoryMiB }) => atMost(120, `MiB with ${tasks} tasks`, memoryMiB)),
+      atMost(2, "s until a killed task runs again", speed.restartSec),
+      atMost(10, `s until ${speed.tasks} tasks run`, speed.startSec),
     ],
   };
-}
-
-function shortfall({ running }: RestFigures, tasks: number): string {
-  return running < tasks ? ` (only ${running} ran)` : "";
 }

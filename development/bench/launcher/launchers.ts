@@ -1,16 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { cpSync, mkdirSync, openSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { LABELS } from "../../../lib/contracts/definition-format";
 import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
-import { extractCommit } from "../../package/extract-commit";
 import { GENERATION, hashOf } from "../large-cluster";
 import { MachineFolder } from "../machine-folder";
 import { type BenchMesos, MASTER } from "./bench-mesos";
-
-/** The last release whose launcher was a script for each task. */
-export const SCRIPTS_RELEASE = "c8bdaba4";
 
 /** After this long, a task that ends has not failed quickly. The default is a minute, for which no measurement needs to wait. */
 export const STEADY_SEC = 5;
@@ -28,7 +24,7 @@ export class LauncherMachine extends MachineFolder {
   constructor(
     folder: string,
     private readonly mesos: BenchMesos,
-    private readonly names: readonly string[],
+    names: readonly string[],
   ) {
     super(folder);
     this.root = join(folder, SCRIPTS);
@@ -45,29 +41,12 @@ export class LauncherMachine extends MachineFolder {
     return this.read("log").slice(-2000);
   }
 
-  /** Installs a launcher, by default this clone's. Returns a function that starts it, with the command of its unit. */
-  installOurs(built = launcherFolder()): () => void {
-    cpSync(built, this.root, { recursive: true });
+  /** Installs this clone's launcher. Returns a function that starts it, with the command of its unit. */
+  install(): () => void {
+    cpSync(launcherFolder(), this.root, { recursive: true });
     const words = this.setting("lib/mesos-launcher.service", "ExecStart").split(" ").slice(1);
     const args = words.map((word) => word.replace("@LAUNCHER_ROOT@", this.root));
     return () => void this.start(process.execPath, args, true);
-  }
-
-  /** The same for the launcher of `SCRIPTS_RELEASE`. Like systemd, this restarts each of its units after a pause. */
-  installScripts(): () => void {
-    extractCommit(join(__dirname, "../../.."), SCRIPTS_RELEASE, [SCRIPTS], this.folder);
-    for (const file of readdirSync(join(this.root, "lib")).map((name) => `${SCRIPTS}/lib/${name}`)) {
-      this.write(
-        file,
-        this.read(file).replace(/\/(?:etc|run)\/(?:cdktf-mesos|mesos-routes)/g, `${this.folder}$&`),
-      );
-    }
-    const restartMs = Number(this.setting("systemd/mesos-task@.service", "RestartSec")) * 1000;
-    const startUnit = (name: string): void => {
-      const unit = this.start(join(this.root, "bin/run-task"), [taskOf(name)]);
-      unit.on("exit", () => setTimeout(() => startUnit(name), restartMs));
-    };
-    return () => this.names.forEach(startUnit);
   }
 
   /** @param detached whether it gets a session of its own, like a service */

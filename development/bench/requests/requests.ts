@@ -31,7 +31,7 @@ export async function measureRequests(): Promise<Findings> {
     ...searches.filter(({ isSummary }) => !isSummary).map((one) => one.seconds / one.grepSeconds),
   );
   return {
-    text: [
+    details: [
       `The log adds this to the processor time of a request: ${costs.join(", ")}. It has ${(100 * logged).toFixed(1)} % of the requests.`,
       markdownTable(["search", "requests found", "time, to that of `grep`"], rows),
     ].join("\n\n"),
