@@ -15,6 +15,8 @@ export interface HttpRequest {
   /** With a body it is a POST: of a form if that is a text, and otherwise of JSON. */
   readonly body?: string | object;
   readonly headers?: Readonly<Record<string, string>>;
+  /** The body of an earlier answer. If it comes again, `askMesos` returns this buffer, and needs no memory for another. */
+  readonly likely?: Buffer;
 }
 
 /**
@@ -68,13 +70,22 @@ export function askMesos(host: Store, request: HttpRequest): Promise<HttpAnswer 
     const timer = setTimeout(finish, ANSWER_MS);
     sent.on("error", () => finish());
     sent.on("response", (response) => {
+      const { likely = Buffer.alloc(0) } = request;
+      // The body is the first `same` bytes of `likely`, and then these chunks.
       const chunks: Buffer[] = [];
+      let same = 0;
       const redirect = /\/\/([^/]+)/.exec(response.headers.location ?? "")?.[1];
-      response.on("data", (chunk: Buffer) => chunks.push(chunk));
+      response.on("data", (chunk: Buffer) => {
+        if (chunks.length === 0 && chunk.equals(likely.subarray(same, same + chunk.length)))
+          same += chunk.length;
+        else chunks.push(chunk);
+      });
       response.on("aborted", () => finish()).on("error", () => finish());
-      response.on("end", () =>
-        finish({ status: response.statusCode ?? 0, body: Buffer.concat(chunks), redirect }),
-      );
+      response.on("end", () => {
+        const isLikely = chunks.length === 0 && same === likely.length;
+        const body = isLikely ? likely : Buffer.concat([likely.subarray(0, same), ...chunks]);
+        finish({ status: response.statusCode ?? 0, body, redirect });
+      });
     });
   });
 }

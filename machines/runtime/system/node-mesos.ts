@@ -46,9 +46,10 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
   return {
     masters,
     async state(last) {
-      const body = await askLeader({ path: "/state", as: "operator" });
+      const likely = last && bodies.get(last);
+      const body = await askLeader({ path: "/state", as: "operator", likely });
       if (body === undefined) return undefined;
-      if (last !== undefined && bodies.get(last)?.equals(body)) return last;
+      if (body === likely) return last;
       const state = parseJson<MasterState>(body.toString());
       if (state instanceof Object) bodies.set(state, body);
       return state;
