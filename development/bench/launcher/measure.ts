@@ -49,7 +49,7 @@ async function speed({ mesosMaster, tasks }: Trial): Promise<SpeedFigures> {
   return { startSec, restartSec: median(restarts) };
 }
 
-/** The launcher has taken over tasks that run. Agents know no digests of images, so it still asks for those, with pauses that double. */
+/** The launcher has taken over tasks that run. */
 async function atRest({ tasks }: Trial): Promise<RestFigures> {
   const mesos = new RunningTasks(tasks);
   const machine = new LauncherMachine(folder, mesos, names);
