@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { Duplex, PassThrough, Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { composeFindings, type Sample } from "../../../development/bench/compose/compose-report";
-import { BASELINE, selectionOf } from "../../../development/bench/compose/selection";
+import { selectionOf } from "../../../development/bench/compose/selection";
 import { SlowLink } from "../../../development/bench/compose/slow-link";
 import { disruptionOf, type Visit } from "../../../development/bench/compose/traffic";
 
@@ -43,41 +43,46 @@ describe("the report beside Compose", () => {
   const verdicts = (...args: Parameters<typeof composeFindings>) =>
     composeFindings(...args).verdicts.map(({ reached, met }) => [reached, met]);
 
-  it("compares with Compose, and judges only at 100 ms", () => {
+  it("judges by Compose without ControlPersist, with a goal for each latency", () => {
+    const samples = [0, 30, 100].flatMap((latency) => [
+      sample("ps", "docker", 2, { logins: 2, latency }),
+      sample("ps", "persist", 1, { logins: 0, latency }),
+      sample("ps", "ours", 1.5, { latency }),
+    ]);
+
+    const { text, details } = composeFindings(samples);
+
+    expect(text).toContain(`| \`ps\` |${" 0.50 × | 0.75 × |".repeat(3)}`);
+    expect(details).toContain("| `ps` | 2.00 s | 1.00 s | 1.50 s | 2 / 0 / 1 |");
+    expect(verdicts(samples)).toEqual([["0.75 / 0.75", false]]);
+    expect(verdicts(samples.filter(({ latency }) => latency === 0))).toEqual([["0.75", true]]);
+  });
+
+  it("shows when a deploy ends, and judges when its new version answers", () => {
     const samples = [
-      sample("ps", "docker", 2, { logins: 2 }),
-      sample("ps", "now", 3),
-      sample("ps", "now", 0.1, { latency: 0 }),
+      sample("variable", "docker", 2, { ended: 2 }),
+      sample("variable", "ours", 1, { ended: 6 }),
     ];
 
-    expect(composeFindings(samples).text).toContain("| `ps` | 1.00 × | 1.50 × | 2 / 1 |");
-    expect(verdicts(samples)).toEqual([["1.50", false]]);
+    expect(composeFindings(samples).text).toContain("| that deploy ends | 3.00 × |");
+    expect(verdicts(samples)).toEqual([["0.50", true]]);
   });
 
-  it("judges the worst wait, and the requests of all rounds", () => {
-    expect(verdicts([restart(BASELINE, 10, 400), restart("now", 1, 0), restart("now", 5, 1)])).toEqual([
-      ["0.50", false],
+  it("shows the worst wait, and judges our requests of all rounds", () => {
+    const samples = [restart("docker", 10, 400), restart("ours", 1, 0), restart("ours", 5, 1)];
+
+    expect(composeFindings(samples).text).toContain("with a volume | 0.50 × |");
+    expect(verdicts(samples)).toEqual([
       ["1 of 1000", false],
       ["0 of 1000", true],
-    ]);
-  });
-
-  it("judges the first deploy by its logins, and npx by cdktf", () => {
-    const samples = [sample("first", BASELINE, 9, { logins: 40 }), sample("first", "now", 9, { logins: 20 })];
-    const npx = { cdktf: 10, ours: 3, cdktfDirect: 8, oursDirect: 2, inClone: 1, inProject: 1 };
-
-    expect(composeFindings([], npx).text).toContain("| called directly | 0.80 × | 0.20 × | 0.25 |");
-    expect(verdicts(samples, npx)).toEqual([
-      ["0.50", true],
-      ["0.30", true],
     ]);
   });
 });
 
 describe("the options of the part compose", () => {
   it("choose what runs", () => {
-    expect(selectionOf(["--sides=now,docker", "--steps=ps", "--rounds=3"])).toEqual({
-      sides: ["docker", "now"],
+    expect(selectionOf(["--sides=ours,docker", "--steps=ps", "--rounds=3"])).toEqual({
+      sides: ["docker", "ours"],
       latencies: [0, 100],
       steps: ["ps"],
       rounds: 3,

@@ -1,139 +1,140 @@
 import { markdownTable } from "../../results/markdown-table";
-import { atMost, type Findings, type Verdict } from "../goal";
+import { type Findings, type Verdict } from "../goal";
 import { median } from "../median";
 import { ratio } from "../ratio";
-import type { NpxTimes } from "./npx";
-import { BASELINE, GOAL_LATENCY, type SideName, type SideStep, VOLUME_STEPS } from "./selection";
+import { type SideName, type Step } from "./selection";
 import type { Outcome } from "./steps";
 import type { Disruption } from "./traffic";
 
 /** One run of a step. */
 export interface Sample extends Outcome {
   readonly side: SideName;
-  readonly step: SideStep;
+  readonly step: Step;
   readonly latency: number;
   readonly logins: number;
 }
 
-const COLUMNS: Readonly<Record<SideName, string>> = { docker: "Compose", [BASELINE]: BASELINE, now: "now" };
+const COLUMNS: Readonly<Record<SideName, string>> = {
+  docker: "Compose",
+  persist: "`ControlPersist`",
+  ours: "ours",
+};
 
-const ROWS: Readonly<Record<SideStep, string>> = {
+const ROWS: Readonly<Record<Step, string>> = {
   first: "the first deploy",
   unchanged: "a deploy without changes",
   ps: "`ps`",
   logs: "`logs`",
   exec: "`exec true`",
-  variable: "a changed variable",
-  source: "a changed source file",
+  variable: "a changed variable answers",
+  source: "a changed source file answers",
   restart: "`restart`",
+  scale: "`scale web=2`",
   "volume-update": "the longest wait in an update with a volume",
   "volume-restart": "the longest wait in a restart with a volume",
 };
 
-/** The greatest allowed ratio of our time to that of another side. */
-const TIME_GOALS: readonly (readonly [SideStep, number, SideName])[] = [
-  ["ps", 1, "docker"],
-  ["logs", 1, "docker"],
-  ["exec", 1, "docker"],
-  ["variable", 0.5, BASELINE],
-  ["source", 0.5, BASELINE],
-  ["restart", 0.3, BASELINE],
-  ["volume-update", 0.4, BASELINE],
-  ["volume-restart", 0.4, BASELINE],
-];
+/** The greatest allowed ratio of our time to that of Compose, by the round trip in milliseconds. */
+const GOALS: Readonly<Partial<Record<Step, Readonly<Record<number, number>>>>> = {
+  unchanged: { 0: 2, 100: 0.5 },
+  ps: { 0: 1, 100: 0.5 },
+  logs: { 0: 1, 100: 0.5 },
+  exec: { 0: 1, 100: 0.5 },
+  variable: { 0: 2, 100: 0.5 },
+  source: { 0: 1.5, 100: 0.3 },
+  restart: { 0: 1.5, 100: 1 },
+};
 
 /** The tables, and the verdicts of those goals whose figures were measured. */
-export function composeFindings(samples: readonly Sample[], npx?: NpxTimes): Findings {
+export function composeFindings(samples: readonly Sample[]): Findings {
   const latencies = valuesOf(samples, "latency").sort((a, b) => a - b);
-  const tables = (format: Format): string[] => [
-    ...latencies.map((latency) => timeTable(samples, latency, format)),
-    ...(npx ? [npxTable(npx, format)] : []),
-  ];
   return {
-    text: [...tables(ratio), ...requestTable(samples)].join("\n\n"),
-    details: tables((seconds) => `${seconds.toFixed(2)} s`).join("\n\n"),
-    verdicts: [
-      ...sideVerdicts(where(samples, "latency", GOAL_LATENCY)),
-      ...(npx
-        ? [atMost(0.4, "times cdktf's time for a deploy without changes through npx", npx.ours / npx.cdktf)]
-        : []),
-    ],
+    text: [...ratioTable(samples, latencies), ...requestTable(samples)].join("\n\n"),
+    details: latencies.map((latency) => secondsTable(samples, latency)).join("\n\n"),
+    verdicts: [...timeVerdicts(samples, latencies), ...requestVerdicts(samples)],
   };
 }
 
-type Format = (seconds: number, baseline: number) => string;
+/** A row of the tables: its title, and its figure for some runs of its step. */
+type Row = readonly [step: Step, title: string, seconds: (runs: readonly Sample[]) => number];
 
-/** The baseline of each row is its first side. */
-function timeTable(all: readonly Sample[], latency: number, format: Format): string {
+function rowsOf(samples: readonly Sample[]): Row[] {
+  const ended = (runs: readonly Sample[]): number => median(runs.map((one) => one.ended ?? NaN));
+  return valuesOf(samples, "step").flatMap((step): Row[] => [
+    [step, ROWS[step], secondsOf],
+    ...(step === "variable" ? [[step, "that deploy ends", ended] as const] : []),
+  ]);
+}
+
+/** The first deploy is left out, because ours also installs the cluster. */
+function ratioTable(samples: readonly Sample[], latencies: readonly number[]): string[] {
+  const sides = valuesOf(samples, "side");
+  if (!sides.includes("docker")) return [];
+  const columns = latencies.flatMap((latency) =>
+    sides.filter((side) => side !== "docker").map((side) => ({ latency, side })),
+  );
+  const rows = rowsOf(samples.filter(({ step }) => step !== "first")).map(([step, title, seconds]) => [
+    title,
+    ...columns.map(({ latency, side }) => {
+      const runs = where(samples, "latency", latency);
+      return ratio(seconds(runsOf(runs, step, side)), seconds(runsOf(runs, step, "docker")));
+    }),
+  ]);
+  const titles = columns.map(({ latency, side }) => `${COLUMNS[side]}, ${latency} ms`);
+  return [markdownTable(["time, to that of Compose", ...titles], rows)];
+}
+
+function secondsTable(all: readonly Sample[], latency: number): string {
   const samples = where(all, "latency", latency);
   const sides = valuesOf(samples, "side");
-  const rows = valuesOf(samples, "step").map((step) => {
+  const rows = rowsOf(samples).map(([step, title, seconds]) => {
     const cells = sides.map((side) => runsOf(samples, step, side));
-    const times = cells.map(secondsOf);
-    return [
-      ROWS[step],
-      ...times.map((time) => format(time, times[0] ?? time)),
-      cells.map(loginsOf).join(" / "),
-    ];
+    return [title, ...cells.map((runs) => `${seconds(runs).toFixed(2)} s`), cells.map(loginsOf).join(" / ")];
   });
-  return markdownTable([`at ${latency} ms`, ...sides.map((side) => COLUMNS[side]), "logins of each"], rows);
+  return markdownTable([`at ${latency} ms`, ...sides.map((side) => COLUMNS[side]), "logins"], rows);
 }
 
 function requestTable(all: readonly Sample[]): string[] {
   const samples = all.filter(({ disruption }) => disruption);
-  const rows = valuesOf(samples, "latency").flatMap((latency) =>
-    valuesOf(samples, "side").map((side) => {
-      const runs = where(where(samples, "latency", latency), "side", side);
-      const counts = (["requests", "failed", "twice"] as const).map((count) => `${total(runs, count)}`);
-      return [`${COLUMNS[side]} at ${latency} ms`, ...counts];
-    }),
-  );
+  const rows = valuesOf(samples, "side").map((side) => [
+    COLUMNS[side],
+    ...(["requests", "failed", "twice"] as const).map(
+      (count) => `${total(where(samples, "side", side), count)}`,
+    ),
+  ]);
   return rows.length > 0
     ? [markdownTable(["updates and restarts with a volume", "requests", "failed", "served twice"], rows)]
     : [];
 }
 
-function npxTable(times: NpxTimes, format: Format): string {
-  const cell = (seconds: number): string => format(seconds, times.cdktf);
-  const row = (name: string, cdktf: number, ours: number): string[] => [
-    name,
-    cell(cdktf),
-    cell(ours),
-    (ours / cdktf).toFixed(2),
-  ];
-  return markdownTable(
-    ["a deploy without changes in a clone, at 0 ms", "`cdktf`", "`cdktf-mesos`", "ours to cdktf's"],
-    [
-      row("through npx", times.cdktf, times.ours),
-      row("called directly", times.cdktfDirect, times.oursDirect),
-      ["npx's share", "", cell(times.inClone), ""],
-      ["npx's share in a project instead", "", cell(times.inProject), ""],
-    ],
-  );
+/** A step meets its goal only if it does so at each latency. */
+function timeVerdicts(samples: readonly Sample[], latencies: readonly number[]): Verdict[] {
+  return valuesOf(samples, "step").flatMap((step) => {
+    const results = latencies.flatMap((latency) => {
+      const [goal, runs] = [GOALS[step]?.[latency], where(samples, "latency", latency)];
+      const [ours, theirs] = [runsOf(runs, step, "ours"), runsOf(runs, step, "docker")];
+      if (goal === undefined || ours.length === 0 || theirs.length === 0) return [];
+      return { goal, reached: secondsOf(ours) / secondsOf(theirs) };
+    });
+    if (results.length === 0) return [];
+    return {
+      goal: `${ROWS[step]}: at most ${results.map(({ goal }) => goal).join(" / ")} ×`,
+      reached: results.map(({ reached }) => reached.toFixed(2)).join(" / "),
+      met: results.every(({ goal, reached }) => reached <= goal),
+    };
+  });
 }
 
-function sideVerdicts(samples: readonly Sample[]): Verdict[] {
-  const compare = (step: SideStep, goal: number, other: SideName, figure: "time" | "logins"): Verdict[] => {
-    const [ours, theirs] = [runsOf(samples, step, "now"), runsOf(samples, step, other)];
-    if (ours.length === 0 || theirs.length === 0) return [];
-    const of = figure === "time" ? secondsOf : loginsOf;
-    return [
-      atMost(goal, `times the ${figure} of ${COLUMNS[other]} for ${ROWS[step]}`, of(ours) / of(theirs)),
-    ];
-  };
-  const disrupted = VOLUME_STEPS.flatMap((step) => runsOf(samples, step, "now"));
+function requestVerdicts(samples: readonly Sample[]): Verdict[] {
+  const runs = where(samples, "side", "ours").filter(({ disruption }) => disruption);
   const none = (count: keyof Disruption, goal: string): Verdict => ({
     goal,
-    reached: `${total(disrupted, count)} of ${total(disrupted, "requests")}`,
-    met: total(disrupted, count) === 0,
+    reached: `${total(runs, count)} of ${total(runs, "requests")}`,
+    met: total(runs, count) === 0,
   });
-  return [
-    ...compare("first", 0.5, BASELINE, "logins"),
-    ...TIME_GOALS.flatMap((goal) => compare(...goal, "time")),
-    ...(disrupted.length > 0
-      ? [none("failed", "no request fails"), none("twice", "no request is served twice")]
-      : []),
-  ];
+  return runs.length > 0
+    ? [none("failed", "no request fails"), none("twice", "no request is served twice")]
+    : [];
 }
 
 /** The median of all rounds, but for a longest wait their worst. */
@@ -150,7 +151,7 @@ function total(runs: readonly Sample[], count: keyof Disruption): number {
   return runs.reduce((sum, { disruption }) => sum + (disruption?.[count] ?? 0), 0);
 }
 
-function runsOf(samples: readonly Sample[], step: SideStep, side: SideName): Sample[] {
+function runsOf(samples: readonly Sample[], step: Step, side: SideName): Sample[] {
   return where(where(samples, "step", step), "side", side);
 }
 

@@ -4,45 +4,33 @@ import type { Findings } from "../goal";
 import { Application, packBase } from "./application";
 import { composeFindings, type Sample } from "./compose-report";
 import { dockerSide } from "./docker-side";
-import { measureNpx } from "./npx";
 import { rehearsedSide } from "./rehearsed-side";
 import {
   CHANGES,
-  GOAL_LATENCY,
-  GOAL_REQUESTS,
+  LEAST_REQUESTS,
   READS,
   type Selection,
   type SideName,
-  type SideStep,
+  type Step,
   VOLUME_STEPS,
 } from "./selection";
 import type { Side } from "./side";
 import { PLAYS } from "./steps";
 import { progress, Workspace } from "./workspace";
 
-/** Compares our commands with those of an earlier release, and with Docker Compose over SSH. */
+/** Compares our commands with Docker Compose over SSH. */
 export async function measureCompose(selection: Selection): Promise<Findings> {
-  const { steps, sides, rounds } = selection;
   requirePrograms();
-  // The home of a rehearsal is empty, so npx would ask its registry for a newer npm.
-  process.env.npm_config_update_notifier = "false";
-  const samples = steps.some((step) => step !== "npx")
-    ? await Workspace.use((workspace) => compareSides(workspace, selection))
-    : [];
-  const npx =
-    steps.includes("npx") && sides.includes("now")
-      ? await Workspace.use((workspace) => measureNpx(workspace, rounds))
-      : undefined;
-  return composeFindings(samples, npx);
+  return composeFindings(await Workspace.use((workspace) => compareSides(workspace, selection)));
 }
 
 /** The sides take turns at each step, so that a slow moment of the machine affects all of them alike. */
 async function compareSides(workspace: Workspace, selection: Selection): Promise<Sample[]> {
   const sides = await startSides(workspace, selection.sides);
-  const isChosen = (step: SideStep): boolean => selection.steps.includes(step);
+  const isChosen = (step: Step): boolean => selection.steps.includes(step);
   const play = async (
     title: string,
-    steps: readonly SideStep[],
+    steps: readonly Step[],
     latency: number,
     requests = 0,
   ): Promise<Sample[]> => {
@@ -67,7 +55,7 @@ async function compareSides(workspace: Workspace, selection: Selection): Promise
   await play("filling the caches", READS.filter(isChosen), 0);
   for (const latency of selection.latencies) {
     const { rounds } = selection;
-    const requests = latency === GOAL_LATENCY ? Math.ceil(GOAL_REQUESTS / VOLUME_STEPS.length / rounds) : 0;
+    const requests = Math.ceil(LEAST_REQUESTS / VOLUME_STEPS.length / rounds);
     const steps = [...READS, ...CHANGES].filter(isChosen);
     for (let round = 1; round <= rounds; round++)
       samples.push(...(await play(`round ${round} of ${rounds}`, steps, latency, requests)));
@@ -84,8 +72,8 @@ async function startSides(workspace: Workspace, names: readonly SideName[]): Pro
   for (const name of names) {
     progress(`starting the side ${name}`);
     const application = new Application(workspace.folder(`${name}-shop`), base);
-    if (name === "docker") sides.set(name, await dockerSide(workspace, application));
-    else sides.set(name, await rehearsedSide(workspace, application, name === "now" ? undefined : name));
+    if (name === "ours") sides.set(name, await rehearsedSide(workspace, application));
+    else sides.set(name, await dockerSide(workspace, application, name));
   }
   return sides;
 }

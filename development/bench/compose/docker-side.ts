@@ -9,6 +9,7 @@ import { findProgram } from "../../../client/terminal/find-program";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { DockerEngine, SOCKET } from "../../docker/docker-engine";
 import { type Application, PORT, type Service } from "./application";
+import type { SideName } from "./selection";
 import type { Side } from "./side";
 import { SlowLink } from "./slow-link";
 import { progress, verbose, type Workspace } from "./workspace";
@@ -18,20 +19,32 @@ const RUN_SSHD = join(__dirname, "../../../__tests__/support/bin/run-sshd");
 /** This address and these ports exist only in the engine's own network. */
 const HOST = "192.0.2.11";
 const [LINK_PORT, SSHD_PORT] = [22, 2222];
-const PUBLISHED: Readonly<Record<Service, number>> = { web: 8081, store: 8082 };
+/** A second replica of web needs a port too. */
+const PUBLISHED: Readonly<Record<Service, readonly number[]>> = { web: [8081, 8082], store: [8083] };
 
 /** Starts a private engine behind a real sshd, for Docker Compose over `ssh://`. */
-export async function dockerSide(workspace: Workspace, application: Application): Promise<Side> {
-  const directory = workspace.folder("docker");
+export async function dockerSide(
+  workspace: Workspace,
+  application: Application,
+  name: Exclude<SideName, "ours">,
+): Promise<Side> {
+  const directory = workspace.folder(name);
   const engine = workspace.own(await DockerEngine.start({ directory, addresses: [HOST], print: progress }));
-  const home = workspace.folder("ssh");
-  writeSshFiles(home);
+  const home = workspace.folder(`${name}-ssh`);
+  const sharing = ["-oControlMaster=auto", `-oControlPath=${home}/socket`, "-oControlPersist=yes"];
+  writeSshFiles(home, name === "persist" ? sharing : []);
   const link = await startSshd(workspace, engine, home);
-  const publish = (service: Service) => ({ ports: [`${PUBLISHED[service]}:${PORT}`] });
+  const publish = (service: Service) => ({ ports: [`${PUBLISHED[service].join("-")}:${PORT}`] });
   const services = { web: publish("web"), store: publish("store") };
   fs.writeFileSync(join(application.folder, "compose.override.yaml"), stringify({ services }));
   const urlOf = async (service: Service): Promise<string> => {
-    const dial = () => engine.network.connect(HOST, PUBLISHED[service]).catch(() => undefined);
+    const dial = async () => {
+      for (const port of PUBLISHED[service]) {
+        const socket = await engine.network.connect(HOST, port).catch(() => undefined);
+        if (socket) return socket;
+      }
+      return undefined;
+    };
     return `${workspace.own(await forwardPort(dial)).url}/${service}`;
   };
   const compose = `PATH=${shellWord(home)}:$PATH DOCKER_HOST=ssh://machine@${HOST}${SOCKET} docker compose`;
@@ -49,7 +62,7 @@ export async function dockerSide(workspace: Workspace, application: Application)
 }
 
 /** Writes the keys of both ends, and an `ssh` that uses them instead of the user's settings. */
-function writeSshFiles(home: string): void {
+function writeSshFiles(home: string, options: readonly string[]): void {
   const [host, user] = [makeKeyPair(""), makeKeyPair("")];
   const ssh = [findProgram("ssh"), "-Fnone", `-i${home}/user`, `-oUserKnownHostsFile=${home}/known_hosts`];
   const files = {
@@ -57,7 +70,7 @@ function writeSshFiles(home: string): void {
     user: user.private,
     "machine.keys": `${user.public}\n`,
     known_hosts: `${HOST} ${host.public}\n`,
-    ssh: `#!/bin/sh\nexec ${ssh.map(shellWord).join(" ")} "$@"\n`,
+    ssh: `#!/bin/sh\nexec ${[...ssh, ...options].map(shellWord).join(" ")} "$@"\n`,
   };
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(home, name), text, { mode: 0o700 });
 }

@@ -3,17 +3,12 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { writeHostsProject } from "../../../__tests__/simulation/kept-project";
 import { stageProject } from "../../../simulation/project/staged-project";
-import { checkOutRelease } from "../../package/extract-commit";
 
 const REPOSITORY = join(__dirname, "../../..");
 
-/**
- * Copies a commit, or else the work tree, into a folder. The copy has packages of its own, because compiled code is cached beside them:
- * two versions would replace each other's code at every turn, and root saves none in another user's clone.
- */
-export function copyProduct(folder: string, commit?: string): string {
-  if (commit) checkOutRelease(folder, commit, ["tools"]);
-  else stageProject(REPOSITORY, folder);
+/** Copies the work tree. The copy has packages of its own, because compiled code is cached beside them, and root saves none in another user's clone. */
+export function copyProduct(folder: string): string {
+  stageProject(REPOSITORY, folder);
   const [cwd, own] = [join(REPOSITORY, "node_modules"), join(folder, "node_modules")];
   fs.unlinkSync(own);
   fs.mkdirSync(own);

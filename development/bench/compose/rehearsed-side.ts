@@ -14,17 +14,14 @@ import { verbose, type Workspace } from "./workspace";
 
 const DEPLOY = "deploy --auto-approve";
 
-/** The commit of a baseline has several versions of its defaults, and gets the newest. */
-const NEWEST_DEFAULTS = 'defaultsVersion: Object.values(require("cdktf-mesos").DefaultsVersion).at(-1),';
-
-const program = (folder: string, commit?: string): string => `import { App, TerraformStack } from "cdktf";
+const program = (folder: string): string => `import { App, TerraformStack } from "cdktf";
 import { ComposeApplication, HostCluster } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
 const server = { host: "192.0.2.11" };
 const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", masters: [server], agents: [server], ${commit === undefined ? "" : NEWEST_DEFAULTS}
+  clusterName: "my-app", masters: [server], agents: [server],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
 });
 new ComposeApplication(stack, "Shop", {
@@ -34,27 +31,18 @@ new ComposeApplication(stack, "Shop", {
 app.synth();
 `;
 
-/**
- * Starts a rehearsal of one server.
- *
- * @param commit whose library, commands and simulators are used, instead of those in the work tree
- */
-export async function rehearsedSide(
-  workspace: Workspace,
-  application: Application,
-  commit?: string,
-): Promise<Side> {
-  const name = commit ?? "now";
-  const product = copyProduct(workspace.folder(`${name}-product`), commit);
-  const source = writeProject(workspace.folder(`${name}-source`), product);
-  fs.writeFileSync(join(source, "main.ts"), program(application.folder, commit));
+/** Starts a rehearsal of one server. */
+export async function rehearsedSide(workspace: Workspace, application: Application): Promise<Side> {
+  const product = copyProduct(workspace.folder("product"));
+  const source = writeProject(workspace.folder("source"), product);
+  fs.writeFileSync(join(source, "main.ts"), program(application.folder));
 
-  const load = createRequire(join(product, commit ? "tools/simulation/" : "simulation/"));
+  const load = createRequire(join(product, "simulation/"));
   const { startRehearsal } = load("./rehearsal/index.ts") as typeof rehearsals;
   const { SimulatedProject } = load("./project/simulated-project.ts") as typeof projects;
   const link = new SlowLink();
-  const folderImages = { build: true, print: verbose, env: ownBuilder(workspace.folder(`${name}-images`)) };
-  const project = await workspace.rehearsal(name, async (directory) => {
+  const folderImages = { build: true, print: verbose, env: ownBuilder(workspace.folder("images")) };
+  const project = await workspace.rehearsal("rehearsal", async (directory) => {
     const account = behind(link, await startRehearsal({ directory, connected: true }));
     return SimulatedProject.start(account, { source, directory, folderImages });
   });
@@ -67,9 +55,7 @@ export async function rehearsedSide(
     deploy: DEPLOY,
     build: DEPLOY,
     run: (words) =>
-      workspace.succeed(`cdktf-mesos ${words} (${name})`, () =>
-        project.cdktfMesos(words.split(" "), options),
-      ),
+      workspace.succeed(`cdktf-mesos ${words}`, () => project.cdktfMesos(words.split(" "), options)),
   };
 }
 

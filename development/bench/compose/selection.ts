@@ -1,20 +1,17 @@
-/** The release with which the goals compare: the last one that drains for a fixed time and holds no requests. */
-export const BASELINE = "ba7bb509";
+/** The store gets at least so many requests while it is replaced, at each latency. */
+export const LEAST_REQUESTS = 1000;
 
-/** The round trip in milliseconds, and the number of requests, for which the goals are set. */
-export const [GOAL_LATENCY, GOAL_REQUESTS] = [100, 1000];
-
-export const SIDES = ["docker", BASELINE, "now"] as const;
+/** Compose with the default settings of ssh, Compose with `ControlPersist`, and our commands. */
+export const SIDES = ["docker", "persist", "ours"] as const;
 export type SideName = (typeof SIDES)[number];
 
 /** Steps that change nothing, and those that replace a container. */
 export const READS = ["unchanged", "ps", "logs", "exec"] as const;
 export const VOLUME_STEPS = ["volume-update", "volume-restart"] as const;
-export const CHANGES = ["variable", "source", "restart", ...VOLUME_STEPS] as const;
+export const CHANGES = ["scale", "variable", "source", "restart", ...VOLUME_STEPS] as const;
 
-const STEPS = ["first", ...READS, ...CHANGES, "npx"] as const;
+const STEPS = ["first", ...READS, ...CHANGES] as const;
 export type Step = (typeof STEPS)[number];
-export type SideStep = Exclude<Step, "npx">;
 
 /** The part of the comparison that runs. */
 export interface Selection {
@@ -39,7 +36,7 @@ export function selectionOf(args: readonly string[]): Selection {
     throw new Error(`--rounds must be a whole number above 0, got "${rounds}"`);
   return {
     sides: someOf(SIDES, "--sides", sides),
-    latencies: latencies?.split(",").map(Number) ?? [0, GOAL_LATENCY],
+    latencies: latencies?.split(",").map(Number) ?? [0, 100],
     steps: someOf(STEPS, "--steps", steps),
     rounds: Number(rounds ?? 1),
   };

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Edit, Service } from "./application";
-import type { SideStep } from "./selection";
+import type { Step } from "./selection";
 import type { Side } from "./side";
 import { ask, type Disruption, disruptionOf, now, Traffic, type Visit } from "./traffic";
 import type { Workspace } from "./workspace";
@@ -8,6 +8,8 @@ import type { Workspace } from "./workspace";
 /** The figure of a step. For the store, it is the longest wait of a visitor. */
 export interface Outcome {
   readonly seconds: number;
+  /** For a deploy, the seconds until it has ended. */
+  readonly ended?: number;
   readonly disruption?: Disruption;
 }
 
@@ -30,7 +32,7 @@ interface Replacement {
 const PATIENCE_SEC = 60;
 
 /** Each step measures one command, and checks its effect. */
-export const PLAYS: Readonly<Record<SideStep, (turn: Turn) => Promise<Outcome>>> = {
+export const PLAYS: Readonly<Record<Step, (turn: Turn) => Promise<Outcome>>> = {
   first: async (turn) => {
     const outcome = await timed(turn.side, turn.side.deploy);
     await answers(turn);
@@ -45,11 +47,18 @@ export const PLAYS: Readonly<Record<SideStep, (turn: Turn) => Promise<Outcome>>>
   ps: ({ side }) => timed(side, "ps", "store"),
   logs: ({ side }) => timed(side, "logs web", "listening"),
   exec: ({ side }) => timed(side, "exec web true"),
-  variable: async (turn) => ({ seconds: (await replace(turn, "web", turn.side.deploy, "web")).answered }),
-  source: async (turn) => ({ seconds: (await replace(turn, "web", turn.side.build, "source")).answered }),
+  variable: (turn) => update(turn, turn.side.deploy, "web"),
+  source: (turn) => update(turn, turn.side.build, "source"),
   restart: async (turn) => {
     const { ended, answered } = await replace(turn, "web", "restart web");
     return { seconds: Math.max(ended, answered) };
+  },
+  scale: async ({ side }) => {
+    const outcome = await timed(side, "scale web=2");
+    const { connections } = side.link;
+    await side.run("scale web=1");
+    side.link.connections = connections;
+    return outcome;
   },
   "volume-update": (turn) => disrupt(turn, turn.side.deploy, "store"),
   "volume-restart": (turn) => disrupt(turn, "restart store"),
@@ -60,6 +69,11 @@ async function timed(side: Side, words: string, expected = ""): Promise<Outcome>
   const output = await side.run(words);
   if (!output.includes(expected)) throw new Error(`${words} must print "${expected}", got:\n${output}`);
   return { seconds: now() - began };
+}
+
+async function update(turn: Turn, words: string, edit: Edit): Promise<Outcome> {
+  const { answered, ended } = await replace(turn, "web", words, edit);
+  return { seconds: answered, ended };
 }
 
 async function disrupt(turn: Turn, words: string, edit?: Edit): Promise<Outcome> {

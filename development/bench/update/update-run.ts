@@ -18,9 +18,6 @@ export type UpdateTimes = Readonly<
   Record<"install" | "running" | "taskAnswer" | "shopAnswer" | "end", number>
 >;
 
-/** How a command starts: through npx, or directly from `node_modules/.bin`. */
-export type Call = "npx" | "direct";
-
 /** A deploy that has ended. Times are in milliseconds since 1970. */
 interface Deploy {
   readonly begin: number;
@@ -41,9 +38,8 @@ const PATIENCE_MS = 10_000;
 export async function deployUnchanged(
   project: RehearsedProject,
   command: readonly string[],
-  call?: Call,
 ): Promise<number> {
-  const deployed = await deploy(project, command, call);
+  const deployed = await deploy(project, command);
   requireCreated(deployed, 0);
   return (deployed.end - deployed.begin) / 1000;
 }
@@ -86,23 +82,15 @@ export async function deployUpdate(
 }
 
 /**
- * Runs a command, by default through npx as users do.
+ * Runs a command, through npx as users do.
  *
  * @throws Error with the end of its output, if it fails
  */
-export async function deploy(
-  project: RehearsedProject,
-  command: readonly string[],
-  call: Call = "npx",
-): Promise<Deploy> {
+export async function deploy(project: RehearsedProject, command: readonly string[]): Promise<Deploy> {
   const before = new Set(resourceIds(project));
   const env = { ...process.env, ...project.variables() };
-  const [program, args] =
-    call === "npx"
-      ? ["npx", ["--no-install", ...command]]
-      : [`node_modules/.bin/${command[0]}`, command.slice(1)];
   const begin = Date.now();
-  const child = spawn(program, args, {
+  const child = spawn("npx", ["--no-install", ...command], {
     cwd: project.project,
     env,
     stdio: ["ignore", "pipe", "pipe"],
