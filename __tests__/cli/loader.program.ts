@@ -8,10 +8,13 @@ const { directory, remove } = temporaryDirectory();
 const at = (name: string) => join(directory, name);
 afterAll(remove);
 
-it("compiles a file of the commands once, and again after a change that keeps its size and time", () => {
+beforeAll(() => {
   for (const name of ["cli/loader", "node_modules/tsx"])
     fs.cpSync(join(REPOSITORY, name), at(name), { recursive: true, dereference: true });
   fs.symlinkSync(join(REPOSITORY, "node_modules/esbuild"), at("node_modules/esbuild"));
+});
+
+it("compiles a file of the commands once, and again after a change that keeps its size and time", () => {
   fs.writeFileSync(at("cli/main.js"), 'require("./loader"); require("./word.ts");');
   const run = (word: string) => {
     fs.writeFileSync(at("cli/word.ts"), `console.log("${word}" as string, require.main?.id);`);
@@ -26,4 +29,22 @@ it("compiles a file of the commands once, and again after a change that keeps it
   expect(first.printed).toBe("one .\n");
   expect(run("one")).toEqual(first);
   expect(run("two").printed).toBe("two .\n");
+});
+
+it("starts no compiler once all is cached, and uses tsx where it cannot save a cache", () => {
+  fs.writeFileSync(at("cli/folder.js"), 'require("./loader"); require("./folder/");');
+  fs.mkdirSync(at("cli/folder"));
+  fs.writeFileSync(at("cli/folder/index.ts"), "console.log(compilers() as string);");
+  const compilers = `globalThis.compilers = () => ["tsx/dist", "esbuild/lib"].filter((one) => Object.keys(require.cache).some((file) => file.includes(one))).join();`;
+  const run = () =>
+    spawnSync(process.execPath, ["-e", `${compilers} require("./cli/folder.js")`], {
+      cwd: directory,
+      encoding: "utf8",
+    }).stdout;
+  run();
+
+  expect(run()).toBe("\n");
+  fs.rmSync(at("node_modules/.cache"), { recursive: true });
+  fs.writeFileSync(at("node_modules/.cache"), "");
+  expect(run()).toContain("tsx/dist");
 });

@@ -68,7 +68,6 @@ export class CodeCache {
   public save(): void {
     try {
       if (this.unsaved.size === 0 || !canCacheIn(this.packages)) return;
-      mkdirSync(dirname(this.file), { recursive: true });
       for (const [entry, script] of this.unsaved) entry.bytecode = script.createCachedData();
       replaceFile(this.file, serialize(this.entries));
     } catch {
@@ -97,7 +96,8 @@ function readEntries(file: string): Map<string, Entry> {
 }
 
 /** Another process sees the old content or the new one, never a part. */
-function replaceFile(file: string, content: Buffer): void {
+export function replaceFile(file: string, content: Buffer | string): void {
+  mkdirSync(dirname(file), { recursive: true });
   const draft = `${file}-${randomUUID()}`;
   try {
     writeFileSync(draft, content, { mode: 0o644 });
