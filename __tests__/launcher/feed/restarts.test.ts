@@ -127,6 +127,25 @@ describe.each([
   });
 });
 
+test.each([0.1, 0.3])(
+  "an old task ends the moment that its successor is steady, %d s after a tick",
+  async (offset) => {
+    await start();
+    labels = { [LABELS.routes]: `${DRAIN_SEC} 80` };
+    host.install(definitionOf(OLD, labels));
+    host.install(definitionOf(NEW, { ...labels, [LABELS.definition]: "h2" }));
+    const since = host.clock.now() + offset;
+    host.add(
+      frameworkJson("new", taskJson(NEW, { labels, address: "10.32.0.3", hash: "h2", healthy: true, since })),
+    );
+    await host.client?.reload("web");
+    await host.clock.pass(60, () => host.tornDown.length > 0);
+
+    expect(host.tornDown).toEqual(["old"]);
+    expect(host.clock.now() - since - host.periods.STABLE_SEC).toBeCloseTo(0.05, 1);
+  },
+);
+
 test("a task waits for the clients of its fixed address if another replica takes new ones", async () => {
   await start();
   const other = "web-2-20260101000000";

@@ -120,6 +120,23 @@ describe("wait-service", () => {
     expect(host.clock.now() - since).toBeCloseTo(seconds, 1);
   });
 
+  it.each<[string, number, number, boolean, () => unknown]>([
+    ["a replica that has long been healthy", 1, 100, true, () => undefined],
+    ["one that has only just passed its check", 2, 3, true, () => undefined],
+    ["an unhealthy one", 2, 100, false, () => undefined],
+    ["a healthy one, and a crash of the new one", 2, 100, true, () => record(host, SECOND, { failures: 1 })],
+  ])("after a scale beside %s, it watches for %d s", async (_, seconds, ageSec, healthy, meanwhile) => {
+    host.install(definitionOf(TASK, {}, { health_check: {} }));
+    runs(taskJson(TASK, { healthy, since: host.clock.now() - ageSec }));
+    await host.request("scale", { numbers: { web: 2 }, time: Math.ceil(host.clock.now()) });
+    await meanwhile();
+    const since = host.clock.now();
+    runs(...[TASK, SECOND].map((id) => taskJson(id, { healthy: true, since })));
+
+    expect((await wait(60)).code).toBe(0);
+    expect(host.clock.now() - since).toBeCloseTo(seconds, 1);
+  });
+
   it("fails at once if the service was stopped between its restart and the wait", async () => {
     host.install(definitionOf(TASK, {}, { health_check: {} }));
     runs(taskJson(TASK, { healthy: true }));

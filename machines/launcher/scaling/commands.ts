@@ -6,6 +6,7 @@ import { isSettled } from "../../runtime/model/view";
 import { type Handler, Refusal } from "../api/handler";
 import { linkAsset } from "../commands/assets";
 import { changing, type Context, Failure, requireName } from "../commands/command";
+import { markGrowth } from "../commands/services/proven-mark";
 import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
 import { releaseRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
@@ -81,6 +82,8 @@ export const scaleServices: Handler<"scale"> = {
           name,
           service.wanted.slice(replicaCount(service)).map(({ id }) => id),
         );
+        if (replicas > replicaCount(service))
+          markGrowth(context, service, await context.launcher.view(context.periods.VIEW_SEC, name));
       });
     }
   },

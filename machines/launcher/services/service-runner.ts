@@ -1,4 +1,5 @@
 import { isLive } from "../../runtime/model/mesos-json";
+import type { Periods } from "../../runtime/model/periods";
 import { groupBy, isSettled, type Task } from "../../runtime/model/view";
 import type { Completions } from "../completions/keeper";
 import { mustServe } from "../completions/rules";
@@ -167,8 +168,11 @@ export class ServiceRunner implements Part {
     for (const { recorder } of this.slots.values()) recorder.save();
     const isChanging = plans.some((plan) => plan.isChanging);
     const isAwaited = [...this.starts.values()].some(({ submitted }) => submitted !== undefined);
+    const changeSec = isChanging
+      ? Math.min(periods.UPDATE_TICK_SEC, untilSteady(tasks, now, periods))
+      : Infinity;
     return {
-      stepSec: Math.min(startSec, restartSec, endSec, isChanging ? periods.UPDATE_TICK_SEC : Infinity),
+      stepSec: Math.min(startSec, restartSec, endSec, changeSec),
       viewSec: isAwaited ? periods.UPDATE_TICK_SEC : isChanging ? CHANGING_VIEW_SEC : undefined,
     };
   }
@@ -286,4 +290,10 @@ export class ServiceRunner implements Part {
       .then(() => host.clock.sleep(host.periods.UPDATE_TICK_SEC))
       .then(() => this.retiring.delete(service.name));
   }
+}
+
+/** Seconds until just after the next task has been healthy for long enough, which lets an update go on. */
+function untilSteady(tasks: readonly Task[], now: number, { STABLE_SEC }: Periods): number {
+  const left = tasks.filter(({ isHealthy }) => isHealthy).map(({ since }) => since + STABLE_SEC - now);
+  return Math.min(...left.filter((seconds) => seconds > 0)) + 0.01;
 }

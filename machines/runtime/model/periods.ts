@@ -27,7 +27,7 @@ export const DEFAULT_PERIODS = {
   STABLE_SEC: 5,
   /** The shorter time that is enough for a deploy if a health check has passed. */
   CHECKED_SEC: 2,
-  /** The same for a restart by hand, if the check had passed before it too. */
+  /** The same for a restart or more replicas by hand, if the check had passed before too. */
   RESTARTED_SEC: 1,
   /** A task that ran for this long did not fail quickly. */
   STEADY_SEC: 60,

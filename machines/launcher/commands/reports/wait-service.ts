@@ -18,7 +18,7 @@ import { type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { shortages } from "../jobs/job-room";
 import { awaitRoutes } from "../routes/await-routes";
-import { takeRestartMark } from "../services/restart-mark";
+import { takeProvenMark } from "../services/proven-mark";
 import { requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
 import { type Progress, progressOf, Stability, type Standing } from "./progress";
@@ -88,8 +88,8 @@ async function untilServed(
   if (all.length === 0) throw new Failure("this master has no definition of it; deploy again");
   if (context.files.read(leftDownFile(context, name)) === `${all[0]?.declaredAt}`) return "left-down";
   const update = new AwaitedUpdate(context, service, wait);
-  const restarted = takeRestartMark(context, service);
-  const stableSec = await new Wait(context, name, all, wait.limitSec, update, restarted, emit).untilStarted(
+  const proven = takeProvenMark(context, service);
+  const stableSec = await new Wait(context, name, all, wait.limitSec, update, proven, emit).untilStarted(
     onLook,
   );
   const isRouted = wanted.length > 0 && context.files.exists(routesFile(context, name));
@@ -144,8 +144,8 @@ class Wait {
     private readonly all: readonly Wanted[],
     private readonly timeoutSec: number,
     private readonly update: AwaitedUpdate,
-    /** The task that was healthy until its restart by hand, if this wait is for that. */
-    private readonly restarted: string | undefined,
+    /** The tasks whose version was healthy until the `restart` or `scale` that this wait follows. */
+    private readonly proven: readonly string[],
     private readonly emit: Emit,
   ) {
     const { CHECKED_SEC, STABLE_SEC } = context.periods;
@@ -166,7 +166,7 @@ class Wait {
     let view = await launcher.view(0, name);
     for (let isFirst = true; ; isFirst = false) {
       onLook();
-      this.update.requireOngoing(this.restarted !== undefined);
+      this.update.requireOngoing(this.proven.length > 0);
       const scale = readScale(context, name);
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
       const completed = completedAmong(context, wanted, view.tasks);
@@ -213,8 +213,8 @@ class Wait {
 
   /** For how long these tasks must be healthy. */
   private stableSecOf({ since, startedAt }: Progress): number {
-    const { context, restarted, stableSec } = this;
-    if (restarted !== undefined && readRecord(context, restarted).failures === 0)
+    const { context, proven, stableSec } = this;
+    if (proven.length > 0 && proven.every((id) => readRecord(context, id).failures === 0))
       return Math.min(stableSec, context.periods.RESTARTED_SEC);
     // A program may listen at once, and crash while it goes on starting. An early check must not hide that.
     return this.isEager ? Math.max(stableSec, 2 * stableSec - Math.max(since - startedAt, 0)) : stableSec;

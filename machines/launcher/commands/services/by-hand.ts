@@ -8,7 +8,7 @@ import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, Failure, requireName } from "../command";
 import { awaitGone, awaitShutdown, endIfLeading, stillRuns } from "../ending";
-import { markRestart } from "./restart-mark";
+import { markRestart } from "./proven-mark";
 import { isJob, pausedFile, requireCurrent, requireUndamaged, unstartedFile } from "./service-files";
 import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
