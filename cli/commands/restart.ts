@@ -33,7 +33,10 @@ export const command: Command = new Command("restart")
 
 async function restart(typed: readonly string[], { deps: withFollowers }: { deps: boolean }): Promise<void> {
   const deployed = await cluster();
-  const all = await declaredReplicas(deployed);
+  const [all, declarations] = await Promise.all([
+    declaredReplicas(deployed),
+    declarationsOn(deployed).catch(() => undefined),
+  ]);
   const named = typed.filter((name) => membersOf(name, all).length === 0);
   const implied = typed.length === 0 ? all : typed.flatMap((name) => membersOf(name, all));
   const active = implied.filter((replica) => !isStopped(replica) && !hasCompleted(replica));
@@ -43,9 +46,8 @@ async function restart(typed: readonly string[], { deps: withFollowers }: { deps
   if (chosen.length === 0)
     print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
-  const declarations = await declarationsOn(deployed).catch(() => undefined);
   mentionFiles(declarations, order);
-  if (order.length > 0) await recordChange(deployed, { action: "restart", names: order });
+  if (order.length > 0) void recordChange(deployed, { action: "restart", names: order });
   let latest: readonly ReplicaStatus[] | undefined = all;
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))

@@ -69,24 +69,29 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
     const runners = session.chosen.map(session.runnerOf);
     try {
-      await deployStacks(session, runners, options, names, choice);
+      await deployStacks(session, runners, options, names, choice, session.endChanges);
     } catch (error) {
       // The migration deploys whole stacks, so any other deploy ends with the gate's advice.
       if (!needsMigration(error) || choice.services.size > 0 || flags.length > 0) throw error;
       const migrated = await migrate(session, options, names);
       const others = runners.filter(({ name }) => !migrated.includes(name));
-      if (others.length > 0) await deployStacks(session, others, options, names, choice);
+      if (others.length > 0) await deployStacks(session, others, options, names, choice, session.endChanges);
     }
   });
 }
 
-/** The same within the session of any command. */
+/**
+ * The same within the session of any command.
+ *
+ * @param onApplied is called when only checks are left
+ */
 export async function deployStacks(
   session: Session,
   runners: readonly StackRunner[],
   options: DeployOptions,
   names: readonly string[] = [],
   choice: Choice = readChoice(names),
+  onApplied?: () => void,
 ): Promise<void> {
   const { signal } = session.stop;
   if (options.migrateState) await moveStates(runners, true, signal);
@@ -96,12 +101,11 @@ export async function deployStacks(
   const hear = (line: string): void => [results, room].forEach((one) => one.hear(line));
   const planner = new StackPlanner(session, choice, options);
   const early = planEarly(planner, known, signal);
-  const { moves } = planner;
   const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
     if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
     const steps: PlanSteps = {
       approve: async (part) => {
-        await showPlan(part, options, moves.askOnce);
+        await showPlan(part, options, planner.moves.askOnce);
         await early.drop();
         if (part.origin?.refusal !== undefined) throw new Error(part.origin.refusal);
         if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
@@ -110,7 +114,7 @@ export async function deployStacks(
       apply: async (part) => {
         await options.promotion?.provide();
         await withPins(part.pins ?? [], () => applyPlan(session, runner, part, options, hear));
-        moves.changed();
+        planner.moves.changed();
       },
     };
     await steps.approve(planned);
@@ -133,11 +137,12 @@ export async function deployStacks(
   } finally {
     await early.drop();
   }
+  onApplied?.();
   if (options.start === false) return;
   await checkServices({ ...session, names, options }, deployed);
   await results.print();
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
-  moves.warn();
+  planner.moves.warn();
   await room.warn(deployed, signal);
 }
 

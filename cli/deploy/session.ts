@@ -42,6 +42,8 @@ export interface Session {
   /** The runner of a stack. */
   readonly runnerOf: (stack: ListedStack) => StackRunner;
   readonly stop: SafeStop;
+  /** Uploads the states and releases the lock in the background, for work that only reads from here on. */
+  readonly endChanges: () => void;
 }
 
 /**
@@ -72,6 +74,8 @@ export async function inSession(
     return runner;
   };
   let copies: StateCopies | undefined;
+  let closed: Promise<void> | undefined;
+  const endChanges = (): void => void (closed ??= copies?.save().then(() => copies?.close()));
   try {
     const removed = await removedStacks(project, all, stop.signal);
     const named = removed.filter(
@@ -86,8 +90,8 @@ export async function inSession(
     // now, so that they notice every later synth
     const templates = chosen.map((stack) => runnerOf(stack).template);
     checkVariables(options, templates);
-    await work({ project, all, chosen, removed, runnerOf, stop });
-    await copies.save();
+    await work({ project, all, chosen, removed, runnerOf, stop, endChanges });
+    endChanges();
   } catch (error) {
     if (!isMereInterrupt(stop.signal, error)) throw explained(error, { project, names, options });
     progress(afterStop);
@@ -95,7 +99,7 @@ export async function inSession(
   } finally {
     for (const runner of runners.values()) runner.discardPlan();
     broughtBack.forEach(setAside);
-    await copies?.close();
+    await (closed ?? copies?.close());
     stop.end();
   }
 }

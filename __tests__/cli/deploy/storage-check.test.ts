@@ -77,6 +77,13 @@ it.each([
   expect(await failure(answer, { isNew: true })).toContain(text);
 });
 
+it("asks a master that is an agent only once, before it knows the replicas", async () => {
+  jest.mocked(onEach).mockClear();
+  await failure(LOST);
+
+  expect(jest.mocked(onEach).mock.calls.map(([, hosts]) => hosts)).toEqual([["192.0.2.1"], []]);
+});
+
 it("a disk that is only nearly full is no failure", async () => {
   expect(await failure(`rows ok 99 1 none 0\n${disk(VOLUME, 10_000)}`)).toBeUndefined();
 });

@@ -56,7 +56,7 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
   if (dryRun) return;
   const { missed } = await mastersOf(deployed).all("scale", { numbers, time });
   const detail = changes.map(({ name, next }) => `${name}=${next}`).join(" ");
-  await recordChange(deployed, { action: "scale", names: Object.keys(numbers), detail });
+  void recordChange(deployed, { action: "scale", names: Object.keys(numbers), detail });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;

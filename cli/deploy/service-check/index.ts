@@ -4,7 +4,8 @@ import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
-import { storageFaults } from "../../../client/cluster/volumes/storage-faults";
+import type { RemoteRun } from "../../../client/cluster/ssh/run";
+import { askStorageOfMasters, storageFaults } from "../../../client/cluster/volumes/storage-faults";
 import { clusterSummaries } from "../../../client/stacks/template";
 import { hasStack, readStack, stackFolder } from "../../../client/stacks/stack-files";
 import { COMMAND, progress } from "../../../client/terminal/print";
@@ -71,18 +72,24 @@ async function checkStack(context: Context, stack: DeployedStack): Promise<Verdi
     if (own.length === 0 && !found.volumes) continue;
     const cluster = await withKeyAgents(found);
     const advice = adviceFor(context, stack.name, output.name);
+    let storage: RemoteRun[] = [];
+    const ask = async () => {
+      const both = await Promise.all([askWhatRuns(cluster), askStorageOfMasters(cluster)]);
+      storage = both[1];
+      return both[0];
+    };
     const outcome =
       expected.length === 0
         ? undefined
         : await settle(expected, {
-            ask: () => askWhatRuns(cluster),
+            ask,
             now: () => performance.now() / 1000,
             sleep: (seconds) => sleep(seconds * 1000, undefined, { signal }),
             report: (awaited) => progress(`${stack.name}: waiting for ${awaited}`),
           });
-    const { replicas } = (outcome?.answers ?? (await askWhatRuns(cluster))).find(isWorking) ?? {};
+    const { replicas } = (outcome?.answers ?? (await ask())).find(isWorking) ?? {};
     const names = own.map(({ name }) => name);
-    const problems = replicas ? await storageFaults(cluster, replicas, names) : [];
+    const problems = replicas ? await storageFaults(cluster, replicas, names, storage) : [];
     // Ctrl-C also ends ssh
     signal.throwIfAborted();
     if (problems.length > 0) verdicts.push({ notes: [], problems, next: [advice.command("status")] });

@@ -6,6 +6,7 @@ import { type OpenChannel, Session } from "./session";
 const READS: readonly RequestName[] = [
   "declarations",
   "dependents",
+  "describe-task",
   "events",
   "faults",
   "images",
@@ -26,10 +27,21 @@ const isRead = (request: RequestName): boolean => READS.includes(request);
 /** How long a session without requests stays open, in milliseconds. After a longer pause, its launcher may have been replaced. */
 const IDLE_MS = 5_000;
 
+/** For how long an answer is as good as that to a ping, in milliseconds. It ends earlier with any event, because that may be Ctrl-C. */
+const FRESH_MS = 100;
+
+/** The time in which a session has no requests. */
+interface Rest {
+  readonly since: number;
+  readonly timer: NodeJS.Timeout;
+  /** Whether the result of its last request is the last event that this process has handled. */
+  isFresh: boolean;
+}
+
 /** Sends requests through one session with each master. It opens a new one when that has ended. Nobody needs to close them. */
 export function overSessions(open: OpenChannel): Ask {
   const sessions = new Map<string, Session>();
-  const idle = new Map<Session, { readonly since: number; readonly timer: NodeJS.Timeout }>();
+  const idle = new Map<Session, Rest>();
 
   const drop = (session: Session): void => {
     if (sessions.get(session.host) === session) sessions.delete(session.host);
@@ -43,9 +55,11 @@ export function overSessions(open: OpenChannel): Ask {
     if (known !== undefined && rest !== undefined) {
       clearTimeout(rest.timer);
       idle.delete(known);
+      const restMs = performance.now() - rest.since;
+      if (known.hasEnded || restMs > IDLE_MS) drop(known);
       // A change cannot be repeated safely, so it must not be the one to find that Ctrl-C or a reboot has ended the connection.
-      if (known.hasEnded || performance.now() - rest.since > IDLE_MS) drop(known);
-      else if (!isRead(request)) await known.ask("ping", {}).catch(() => drop(known));
+      else if (!isRead(request) && !(rest.isFresh && restMs < FRESH_MS))
+        await known.ask("ping", {}).catch(() => drop(known));
     }
     const session = sessions.get(host) ?? new Session(host, open, isRead);
     sessions.set(host, session);
@@ -65,7 +79,9 @@ export function overSessions(open: OpenChannel): Ask {
     } finally {
       if (session.isIdle && !idle.has(session)) {
         const timer = setTimeout(() => (session.isIdle ? drop(session) : idle.delete(session)), IDLE_MS);
-        idle.set(session, { since: performance.now(), timer: timer.unref() });
+        const rest = { since: performance.now(), timer: timer.unref(), isFresh: !listeners?.signal?.aborted };
+        setImmediate(() => (rest.isFresh = false));
+        idle.set(session, rest);
       }
     }
   };

@@ -125,6 +125,7 @@ export class StateCopies {
   public async close(): Promise<void> {
     clearInterval(this.timer);
     await this.renewal;
+    await Promise.all(this.all.map((one) => one.unlock()));
     this.release();
   }
 

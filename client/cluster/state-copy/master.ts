@@ -125,7 +125,13 @@ export class Master {
     );
   }
 
-  /** Releases the lock. It is synchronous, so that it works while the process exits. */
+  /** Releases the lock. */
+  public async unlock(): Promise<void> {
+    if (this.isHeld) await this.ask(["unlock", this.token]);
+    this.isHeld = false;
+  }
+
+  /** The same while the process exits, when only synchronous code runs. It also removes a host key that was not kept. */
   public close(): void {
     if (this.isHeld) {
       const { command, input } = keepStateCall(this.cluster.name, ["unlock", this.token]);

@@ -2,7 +2,7 @@
 import type { DeployedCluster } from "../deployed-cluster";
 import { hostsByAddress, shownNames } from "../nodes";
 import { hasCompleted, isStopped, type ReplicaStatus } from "../replicas";
-import { onEach } from "../ssh/run";
+import { onEach, type RemoteRun } from "../ssh/run";
 import { ASKED_AGENTS, FULL, percentUsed, readState, VOLUMES } from "./volume-states";
 
 /** Has the files and the output of all containers of an agent. */
@@ -21,16 +21,24 @@ const LOSSES: Readonly<Record<string, (name: string) => string>> = {
   "no-disk": (name) => `the disk of the volume ${name} is not mounted`,
 };
 
+/** Asks the agents that are masters too. That needs no further login, so a caller can do it while it asks for the replicas. */
+export function askStorageOfMasters(cluster: DeployedCluster): Promise<RemoteRun[]> {
+  const hosts = cluster.masters.filter((host) => cluster.agents.includes(host));
+  return onEach(cluster, hosts, ASK).catch(() => []);
+}
+
 /**
  * A line for each lost volume, and for each full disk on which a service runs or has data. Stopped services do not count.
  *
  * @param replicas all of the cluster
  * @param services those that count; by default all
+ * @param known answers of `askStorageOfMasters`
  */
 export async function storageFaults(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
   services?: readonly string[],
+  known: readonly RemoteRun[] = [],
 ): Promise<string[]> {
   const active = replicas.filter((one) => !isStopped(one) && (services?.includes(one.service) ?? true));
   const running = active.filter((one) => !hasCompleted(one));
@@ -48,7 +56,8 @@ export async function storageFaults(
     ...running.filter(({ volumes }) => volumes).flatMap(hostsOf),
     ...[...new Set(running.flatMap(hostsOf))].slice(0, ASKED_AGENTS),
   ]);
-  return (await onEach(cluster, [...hosts], ASK)).flatMap(({ host, stdout }) => {
+  const reused = known.filter(({ host }) => hosts.delete(host));
+  return [...reused, ...(await onEach(cluster, [...hosts], ASK))].flatMap(({ host, stdout }) => {
     const lost = names.flatMap((name) => {
       const cause = LOSSES[readState(stdout, name).state]?.(name);
       return cause === undefined ? [] : faultOf(usersOf(name, active), cause);

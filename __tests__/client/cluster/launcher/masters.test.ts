@@ -93,6 +93,25 @@ describe("sessions", () => {
     },
   );
 
+  it.each([
+    ["at once if it follows an answer directly", false, "pause"],
+    ["after a ping if another event may have come between", true, "ping"],
+  ])("send a change %s", async (_, pauses, next) => {
+    const now = jest.spyOn(performance, "now").mockReturnValue(0);
+    const { sent, ask, say } = byHand();
+    const first = ask("a", "is-leading", {});
+    await nextTurn();
+    say({ ready: {} });
+    say({ id: 1, result: true });
+    await first;
+    if (pauses) await nextTurn();
+    void ask("a", "pause", { name: "web" });
+    await nextTurn();
+    now.mockRestore();
+
+    expect(sent.at(-1)).toBe(next);
+  });
+
   it("send no change before the launcher is ready", async () => {
     const { sent, channels, ask } = byHand();
     const asked = ask("a", "pause", { name: "web" });

@@ -552,7 +552,7 @@ describe("a plain apply", () => {
     ["is refused by", "change", /is locked by/],
   ] as const)("%s the lock of a command that wants to %s the state", async (_, purpose, refusal) => {
     write("a/mesos.tfstate.pending");
-    jest.spyOn(Master.prototype, "close").mockImplementation();
+    for (const end of ["unlock", "close"] as const) jest.spyOn(Master.prototype, end).mockImplementation();
     await command("a", purpose);
     // The lock goes during the first pause.
     write("bin/sleep", `#!/bin/sh\n[ "$1" != 1 ] || rm "$MASTERS/${HOSTS[0]}/${LOCK}"\n`);
