@@ -1,4 +1,5 @@
 /** Keys whose meaning under Docker is not the obvious one. */
+import { TaskFile } from "../../lib";
 import { needsWrapper } from "../../lib/contracts/definition-format";
 import { withExtraHosts } from "../../machines/agent/start/hosts";
 import { declare, inspect, web } from "./application";
@@ -43,6 +44,14 @@ it.each([
   "label_file: /dev/null",
 ])("%s is an empty file", (keys) => {
   expect(inspect(web(keys)).findings.refused).toEqual([]);
+});
+
+it.each(["secrets", "configs"])("/dev/null in %s is an empty file", (kind) => {
+  const { spec } = declare(
+    web(`${kind}: [{ source: key, target: /key }]`, `${kind}: { key: { file: /dev/null } }`),
+  );
+
+  expect(spec("web").files?.["/key"]).toEqual(TaskFile.fromText("", { mode: "0444" }));
 });
 
 it.each([

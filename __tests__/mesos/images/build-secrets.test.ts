@@ -162,6 +162,16 @@ secrets:
     expect(filesWith("has_NPM_TOKEN", whole.outdir)).toEqual([]);
   });
 
+  it("are empty if their file is /dev/null, also in staging", () => {
+    const yaml = YAML.replace("./token", '"${NPMRC:-/dev/null}"');
+    const result = application(
+      { "compose.yaml": yaml, ".env.staging": "NPM_TOKEN=b" },
+      { environment: "staging" },
+    );
+
+    expect([secretsOf(only(result)), result.warnings]).toEqual([{ file: "", npm: "b" }, []]);
+  });
+
   it("do not show a value that stands in place of a variable's name", () => {
     const result = application({ ...all, "compose.yaml": YAML.replace("NPM_TOKEN", '"${NPM_TOKEN}"') });
 

@@ -1,4 +1,5 @@
 import { BuildSecret, type BuildSecretSource } from "../../mesos/workloads/images/build-secret";
+import { NO_FILE } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content } from "../reading/model";
 import { find, plain, type Tree } from "../reading/tree";
@@ -20,6 +21,7 @@ function sourceOf(name: string, project: Tree): BuildSecretSource | undefined {
       `the file does not declare ${JSON.stringify(name)}; add it under secrets: at the top`,
     );
   const { file, environment } = plain(declared) as Content;
+  if (file === NO_FILE) return { value: "", fix: "" };
   if (file !== undefined) return { file, isOfEnvironment: true };
   if (environment !== undefined) {
     const value = find(declared, "value")?.value;

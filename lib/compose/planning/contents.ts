@@ -1,7 +1,7 @@
 /** The `secrets` and `configs` of a service, which become files. */
 import { posix } from "node:path";
 import type { TaskFileOptions } from "../../mesos/workloads/task-properties/task-file";
-import { LARGEST_FILE_KIB, readBytes } from "../reading/budget";
+import { LARGEST_FILE_KIB, NO_FILE, readBytes } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";
 import type { ReadProject } from "../reading/project";
@@ -80,6 +80,7 @@ function contentOf(
   // An external one is refused where it is declared.
   if (file === undefined && find(declared, "external")?.value) return undefined;
   if (file === undefined) throw new Unreadable("has no content; give it file or environment", declared.at);
+  if (file === NO_FILE) return { text: "" };
   const stats = statsOf(file);
   if (stats === undefined) {
     const text = `there is no file ${JSON.stringify(file)}; create it`;

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { reportAlteredValues, withoutWrappedLines } from "./altered-values";
-import { MOST_SERVICES } from "./budget";
+import { MOST_SERVICES, NO_FILE } from "./budget";
 import { afterAllFiles } from "./defaults";
 import { readEnvFile, readRawEnvFile } from "./env-file";
 import { completed, type FileReading, ownFileOf, parseFile, readFiles } from "./files";
@@ -97,7 +97,9 @@ function withOwnSecretFiles(project: Tree, { ownFile, isOfOther }: EnvironmentFi
     if (typeof path?.value !== "string" || !isSecret(path.value)) return tree;
     return withMember(tree, key, { ...path, value: ownFile(path.value) });
   };
-  const withSecrets = mapMembers(project, "secrets", (secret) => replaced(secret, "file", () => true));
+  const withSecrets = mapMembers(project, "secrets", (secret) =>
+    replaced(secret, "file", (path) => path !== NO_FILE),
+  );
   const withConfigs = mapMembers(withSecrets, "configs", (config) => replaced(config, "file", isOfOther));
   return mapServices(withConfigs, (service) => {
     const mounts = find(service, "volumes");
