@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { Token } from "cdktf";
 import { RouteCertificate } from "../../../lib/mesos/workloads/task-properties/route-certificate";
 import { PathMatch, type TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
-import { isLoggedIn, redirectOf, taskUrl } from "../../../simulation/rehearsal/router/changes";
-import { findRoute, parseRoutes, type Route } from "../../../simulation/rehearsal/router/routes";
+import { isLoggedIn, leavesPath, redirectOf, taskUrl } from "../../../simulation/rehearsal/router/changes";
+import { findRoute, isAmbiguous, parseRoutes, type Route } from "../../../simulation/rehearsal/router/routes";
 import { PrivateNetwork } from "./private-network";
 import { type Asking, RunningRouter } from "./running-router";
 
@@ -31,6 +31,8 @@ const ROUTES: TaskRoute[] = [
   { host: "paths.lan", path: "/below/", pathMatch: PREFIX },
   { host: "paths.lan", path: "/", pathMatch: EXACT },
   { host: "added.lan", taskPath: "/site" },
+  { host: "limits.lan", redirects: [{ pattern: "^.*", location: "/unlimited" }] },
+  { host: "limits.lan", path: "/login", rateLimits: [{ requests: 100 }] },
   { host: "office.lan" },
   { host: "office.lan", path: "/admin", pathMatch: PREFIX, cidrs: ["127.0.5.0/24"] },
   {
@@ -78,6 +80,7 @@ async function outcome(url: string, asking?: Asking): Promise<string> {
 function simulated(address: string): string {
   const [, host = "", url = ""] = /^([^/]+)(.*)/.exec(address) ?? [];
   const route = findRoute(parseRoutes(line), host, url);
+  if (isAmbiguous(parseRoutes(line), host, url) || (route && leavesPath(route, url))) return "400";
   return route === undefined ? "404" : (redirectOf(route, host, url)?.join(" ") ?? taskUrl(route, url));
 }
 
@@ -117,6 +120,10 @@ describe("a route that changes requests", () => {
     ["moves.lan/.well-known/caldav", "308 https://moves.lan/dav"],
     ["moves.lan/old/a,b?c=%41", "307 /n%20w/a,b?c=%41"],
     ["moves.lan/other", "/other"],
+    ["limits.lan/logins", "307 /unlimited"],
+    ["limits.lan//LOGIN/", "//LOGIN/"],
+    ["limits.lan/%6cogin;a", "/%6cogin;a"],
+    ["limits.lan/a/../login", "400"],
   ])("turns %s into %s, as the simulated router does", async (url, expected) => {
     expect([await outcome(url), simulated(url)]).toEqual([expected, expected]);
   });
@@ -129,7 +136,7 @@ describe("a route that changes requests", () => {
     "added.lan/../private",
     "users.lan/public/../private",
   ])("refuses %s, which would leave its path", async (url) => {
-    expect(await outcome(url)).toBe("400");
+    expect([await outcome(url), simulated(url)]).toEqual(["400", "400"]);
   });
 
   it("guards all that begins with a prefix", async () => {

@@ -37,8 +37,18 @@ export function redirectOf(route: Route, host: string, url: string): readonly [n
   return route.redirectTo === undefined ? undefined : [308, route.redirectTo + url];
 }
 
+/** Whether a URL has `..`, or hides the part that `taskPath` replaces. HAProxy answers it with 400. */
+export function leavesPath({ path, pathMatch, taskPath }: Route, url: string): boolean {
+  const sent = url.replace(/\?.*/, "").toLowerCase();
+  if (taskPath !== undefined && !sent.startsWith(path.toLowerCase())) return true;
+  const seen = taskUrl({ path, taskPath }, sent)
+    .replace(/%2e/g, ".")
+    .replace(/%2f|%5c|\\/g, "/");
+  return (pathMatch ?? taskPath) !== undefined && /\/\.\.(?:[/;]|$)/.test(seen);
+}
+
 /** The path and the query that the task gets. */
-export function taskUrl({ path, taskPath }: Route, url: string): string {
+export function taskUrl({ path, taskPath }: Pick<Route, "path" | "taskPath">, url: string): string {
   if (taskPath === undefined) return url;
   const rest = url.slice(path.length);
   return taskPath + (taskPath.endsWith("/") ? rest.replace(/^\//, "") : rest);

@@ -6,10 +6,10 @@ import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { Machine } from "../machine";
 import type { StandIn } from "../stand-in/stand-ins";
-import { isLoggedIn, redirectOf } from "./changes";
+import { isLoggedIn, leavesPath, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
-import { findRoute, parseRoutes, type Route, targetsOf } from "./routes";
+import { findRoute, isAmbiguous, parseRoutes, type Route, targetsOf } from "./routes";
 import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
 import {
@@ -144,10 +144,13 @@ export class Router {
     const { id, routes, answers } = configuration;
     const own = OWN_PATH.exec(url)?.[1];
     if (own !== undefined) return this.answerItself(own, id, response);
-    const route = findRoute(routes, meantHost(routes, headers.host ?? ""), url);
+    const host = meantHost(routes, headers.host ?? "");
+    const route = findRoute(routes, host, url);
     const passage = { id: randomUUID(), backend: route ? `${route.task}:0:0` : "none", server: "-" };
     response.setHeader(REQUEST_ID_HEADER, passage.id);
     if (route?.requestLog !== false) this.log?.watch(request, response, passage);
+    if (isAmbiguous(routes, host, url) || (route && leavesPath(route, url)))
+      return plain(response, 400, "Your browser sent an invalid request.");
     if (route === undefined)
       return plain(response.setHeader(NO_ROUTE_HEADER, 1), 404, "No application has this address.");
     response.once("finish", () => {

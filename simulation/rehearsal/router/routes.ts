@@ -1,3 +1,4 @@
+import { attempt } from "../../../lib/contracts/attempt";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
@@ -7,6 +8,7 @@ export interface Route extends Pick<RouteSpec, "rateLimits" | "responseTimeoutSe
   readonly path: string;
   readonly port?: number;
   readonly redirectTo?: string;
+  readonly cidrs?: readonly string[];
   /** SHA-256 of the credentials of basic authentication. */
   readonly login?: string;
   readonly users?: readonly (readonly [name: string, hash: string])[];
@@ -36,12 +38,44 @@ export function parseRoutes(text: string): Route[] {
 
 /** The route of a request, by its header `Host` and its URL. */
 export function findRoute(routes: readonly Route[], header: string, url: string): Route | undefined {
+  const asked = decodedPath(url);
+  return routesOfHost(routes, header).find((route) => takes(route, asked));
+}
+
+/** Whether an application could read the path as that of a guarded route. HAProxy answers such a request with 400. */
+export function isAmbiguous(routes: readonly Route[], header: string, url: string): boolean {
+  const own = routesOfHost(routes, header);
+  const hasPath = ({ path, rateLimits }: Route) => path !== "" || rateLimits?.some((limit) => limit.path);
+  return (
+    /\/\.\.?(?:[/;]|$)|\\|;.*\//.test(decodedPath(url)) &&
+    own.some((route) => isGuarded(route) && own.some((one) => one.host === route.host && hasPath(one)))
+  );
+}
+
+/** The path of a URL, as routes and limits see it. */
+export function decodedPath(url: string): string {
+  const sent = url.replace(/\?.*/, "");
+  return (attempt(() => decodeURIComponent(sent)) ?? sent).replace(/\/+/g, "/");
+}
+
+function routesOfHost(routes: readonly Route[], header: string): Route[] {
   const name = header.toLowerCase().replace(/\.?(:.*)?$/, "");
   const names = [name, name.replace(/^[^.]+/, "*")];
-  const asked = url.replace(/\?.*/, "");
-  const takes = ({ path, pathMatch }: Route) =>
-    asked === path || (pathMatch !== "exact" && asked.startsWith(pathMatch === "prefix" ? path : `${path}/`));
-  return routes.find((route) => (!route.host || names.includes(route.host)) && takes(route));
+  return routes.filter(({ host }) => !host || names.includes(host));
+}
+
+function isGuarded({ cidrs, login, rateLimits }: Route): boolean {
+  return (cidrs ?? login ?? rateLimits) !== undefined;
+}
+
+/** A guarded route ignores the case of a path, a final slash, and what follows a semicolon. */
+function takes(route: Route, decoded: string): boolean {
+  const isLenient = isGuarded(route);
+  const [path, asked] = isLenient
+    ? [route.path.toLowerCase(), decoded.toLowerCase().replace(/;.*/, "")]
+    : [route.path, decoded];
+  if (route.pathMatch === "exact") return asked === path || (isLenient && asked === `${path}/`);
+  return asked === path || asked.startsWith(route.pathMatch === "prefix" ? path : `${path}/`);
 }
 
 /**

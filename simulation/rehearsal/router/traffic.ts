@@ -5,7 +5,7 @@ import { attempt } from "../../../lib/contracts/attempt";
 import { contains } from "../../../lib/contracts/networks";
 import { marksOf } from "../../../lib/contracts/traffic-rules";
 import { openPipe } from "../../../lib/contracts/named-pipe";
-import type { Route } from "./routes";
+import { decodedPath, type Route } from "./routes";
 
 /** What the file `copies` says about a client of a service. */
 export function verdictOn(
@@ -33,8 +33,7 @@ export class Limits {
     url: string,
     now = Date.now(),
   ): number | undefined {
-    const sent = url.replace(/\?.*/, "");
-    const asked = (attempt(() => decodeURIComponent(sent)) ?? sent).replace(/\/+/g, "/").toLowerCase();
+    const asked = decodedPath(url).toLowerCase();
     const counted = rateLimits
       .filter(
         ({ path = "" }) => asked.startsWith(path.toLowerCase()) && !/^[\w-]/.test(asked.slice(path.length)),
