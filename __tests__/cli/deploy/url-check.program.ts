@@ -16,6 +16,7 @@ import { encode, NXDOMAIN } from "../../../simulation/mesos/dns/dns-server";
 import { joinSockets } from "../../../simulation/project/forward-port";
 import { writeProject } from "../../compose/projects";
 import { NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
+import { MAINTENANCE_HEADER } from "../../../lib/contracts/traffic-rules";
 
 const [CLUSTER, OLD_SERVER, CDN] = ["192.0.2.1", "192.0.2.2", "192.0.2.3"];
 const RECORDS: Record<string, string[]> = {
@@ -32,6 +33,7 @@ const ANSWERS: Record<string, [number, string, http.OutgoingHttpHeaders?]> = {
   "/away": [302, ""],
   "/large": [200, "a".repeat(1_000_000)],
   "/down": [503, ""],
+  "/closed": [503, "", { [MAINTENANCE_HEADER]: 1 }],
   "/pending": [404, "No application has this address.\n", { [NO_ROUTE_HEADER]: 1 }],
 };
 
@@ -134,6 +136,14 @@ it.each<[string, number[], RegExp]>([
 
   expect(warnings.join()).toMatch(warning);
   expect(hints.join()).toContain("add that address to portCidrs");
+});
+
+it("names a page in maintenance, without a warning", async () => {
+  expect(await checkUrls(site("blog.test blog.test/closed"), network([]))).toEqual({
+    warnings: [],
+    hints: [],
+    maintenance: expect.stringContaining("maintenance is on for https://blog.test/closed; to end it"),
+  });
 });
 
 it("is silent if the application answers, also behind a CDN", async () => {

@@ -95,8 +95,10 @@ async function checkRoutes(cluster: DeployedCluster, reports: readonly RouterRep
     uncertified: new Map(lacking.map(({ host, reason }) => [host, reason])),
     ownAddress: () => ownAddress(cluster),
   };
-  const { warnings } = await checkUrls(site, network);
-  progress(warnings.join("\n") || "the check from this computer has found no problem");
+  const { warnings, maintenance } = await checkUrls(site, network);
+  progress(
+    [warnings, maintenance ?? []].flat().join("\n") || "the check from this computer has found no problem",
+  );
   if (warnings.length > 0) process.exitCode = 1;
 }
 

@@ -110,11 +110,16 @@ export class Results {
       // without an ssh-agent of our own, which might ask for a passphrase
       const login = () => clusterOf(cluster, stackFolder(project, serving.stack));
       const live = { uncertified: this.uncertified, ownAddress: async () => ownAddress(login()) };
-      const { warnings, hints } = await checkUrls(
+      const { warnings, hints, maintenance } = await checkUrls(
         { ...declaredSite(serving, cluster, services), ...live },
         network,
       );
-      return [...warnings, ...(warnings.length > 0 ? [CHECK_AGAIN] : []), ...hints];
+      return [
+        ...warnings,
+        ...(warnings.length > 0 ? [CHECK_AGAIN] : []),
+        ...hints,
+        ...(maintenance ? [maintenance] : []),
+      ];
     });
     const notice = setTimeout(
       () => process.stderr.isTTY && progress("checking the URLs from this computer"),

@@ -59,7 +59,7 @@ function is({ code = 0, status }: Reply, failure: keyof typeof CURL): boolean {
   return status === undefined && CURL[failure].includes(code);
 }
 
-function hasHeader(reply: string, name: string): boolean {
+export function hasHeader(reply: string, name: string): boolean {
   return reply.toLowerCase().includes(`\r\n${name}:`);
 }
 

@@ -1,7 +1,8 @@
 /** Requests the URLs of a cluster from this computer. The masters cannot see a provider's firewall, or the DNS of visitors. */
 import { urlsOf } from "../../../client/cluster/urls";
 import { printable } from "../../../client/terminal/text";
-import { causesOf, INTERNAL } from "./causes";
+import { MAINTENANCE_HEADER } from "../../../lib/contracts/traffic-rules";
+import { causesOf, hasHeader, INTERNAL } from "./causes";
 import type { Network } from "./network";
 import { isLimited, type Page, type Site } from "./site";
 
@@ -12,6 +13,8 @@ const MOST_PAGES = 10;
 export interface Findings {
   readonly warnings: readonly string[];
   readonly hints: readonly string[];
+  /** Names the URLs in maintenance. That is no failure, but easy to forget. */
+  readonly maintenance?: string;
 }
 
 /** URLs with the same causes share a warning. */
@@ -49,7 +52,16 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
         : [`not checked from this computer: ${urlsWith(unchecked)}${unchecked}`]),
       ...(network.isSimulated ? [] : browserHint(pages, site)),
     ],
+    maintenance: await maintenanceNote(pages, shared),
   };
+}
+
+async function maintenanceNote(pages: readonly Page[], network: Network): Promise<string | undefined> {
+  const urls = [];
+  for (const { url } of pages)
+    if (hasHeader((await network.request(url)).text, MAINTENANCE_HEADER)) urls.push(url);
+  if (urls.length === 0) return undefined;
+  return `maintenance is on for ${printable(urls.join(", "))}; to end it: npx cdktf-mesos traffic maintenance SERVICE --end`;
 }
 
 function pagesOf(site: Site, { isSimulated }: Network): Page[] {
