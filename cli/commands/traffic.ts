@@ -1,4 +1,4 @@
-import { Argument, Command, Option } from "commander";
+import { Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { askAny, mastersOf } from "../../client/cluster/launcher";
@@ -9,7 +9,7 @@ import { serviceNames } from "../../client/cluster/service-names";
 import { askRules, blockScope, type KnownRules, ruleText } from "../../client/cluster/traffic-rules";
 import { readDuration } from "../../client/terminal/past-time";
 import { COMMAND, print, warn } from "../../client/terminal/print";
-import { bitsOf, networkText } from "../../lib/contracts/networks";
+import { bitsOf, contains, networkText } from "../../lib/contracts/networks";
 import {
   holds,
   keyOf,
@@ -42,6 +42,10 @@ const duration = parser("a length of time from 1s to 365d, like 30m, 2h or 7d", 
   return seconds && seconds <= LONGEST_SEC ? seconds : undefined;
 });
 
+const action = parser("block or maintenance; add --end to undo one, or leave it out to list all", (text) =>
+  ["block", "maintenance"].find((one) => one === text),
+);
+
 const HELP = `
 A blocked client gets status 403 from all routes; published ports stay open.
 During maintenance, visitors get 503 and the route's unavailablePage, while the
@@ -66,7 +70,7 @@ export const command: Command = new Command("traffic")
     "Block addresses, or turn maintenance on for services, at once and without a deploy. " +
       "Both outlast deploys and reboots. Without arguments, list them.",
   )
-  .addArgument(new Argument("[action]", "what to set or end").choices(["block", "maintenance"]))
+  .argument("[action]", "block or maintenance", action)
   .argument("[target...]", "addresses or networks to block; services or applications for maintenance")
   .option(
     "--for <time>",
@@ -144,7 +148,7 @@ async function servicesFor(
 async function change(
   deployed: DeployedCluster,
   subjects: readonly Subject[],
-  { now, all }: KnownRules,
+  { now, all, current }: KnownRules,
   options: TrafficOptions,
 ): Promise<void> {
   const by = newSignature();
@@ -174,12 +178,22 @@ async function change(
   const late = await mastersOf(deployed).any("late-routers", {});
   for (const rule of rules)
     print(options.end ? endText(rule, earlier.get(keyOf(rule)), now) : ruleText(rule));
+  if (options.end)
+    for (const rule of overlapping(subjects, current)) warn(`another block remains: ${ruleText(rule)}`);
   const names = subjects.filter(({ kind }) => kind === "maintenance").map(({ target }) => target);
   if (names.length > 0)
     await recordChange(deployed, { action: "maintenance", names, detail: options.end ? "off" : "on", by });
   if (late.length === 0) return;
   warn(`these routers have not confirmed it yet: ${late.join(", ")}; see npx ${COMMAND} status`);
   process.exitCode = 1;
+}
+
+/** The other blocks that share an address with these. */
+function overlapping(ended: readonly Subject[], rules: readonly TrafficRule[]): TrafficRule[] {
+  const keys = new Set(ended.map(keyOf));
+  const overlaps = ({ target }: Subject) =>
+    ended.some((one) => contains(target, one.target) || contains(one.target, target));
+  return rules.filter((rule) => !keys.has(keyOf(rule)) && overlaps(rule));
 }
 
 function endText(

@@ -84,6 +84,33 @@ describe("the command requests", () => {
     });
   });
 
+  it("takes an end that is still to come as today's, if the start is after yesterday's", async () => {
+    const on = (day: number, minute: number) => new Date(2027, 0, day, 14, minute).getTime();
+    const clock = jest.spyOn(Date, "now").mockReturnValue(on(8, 7));
+    const end = async (args: string) => (await requests(args, [{ lines: [] }])) && query.until;
+    try {
+      expect(await end("--until 14:10 --since 14:00")).toBe(on(8, 10) + 1000);
+      expect(await end("--since 14:08 --until 14:10")).toBe(on(7, 10) + 1000);
+      await expect(end("--since 14:05 --until 14:00")).rejects.toThrow("--since must be before --until");
+    } finally {
+      clock.mockRestore();
+    }
+  });
+
+  it("searches for a path as browsers send it, and explains a star", async () => {
+    await requests("--path /café/*", [{ lines: [] }]);
+
+    expect(query.path).toBe("/caf%C3%A9/*");
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining("* is no wildcard"));
+  });
+
+  it("counts by status, which is a number in JSON", async () => {
+    const found: Found = { summary: { counts: [2, 2], durations: [], groups: [["500", [2, 2]]] } };
+
+    expect(await requests("--top status", [found])).toContain("2 2 500");
+    expect(JSON.parse((await requests("--top status --json", [found])).join()).top[0].value).toBe(500);
+  });
+
   it("prints typed JSON, works without a master, and exits with 1 if an agent is missing", async () => {
     hasMaster = false;
     const [json = ""] = await requests("blog-web --json", [{ lines: [line(1, "-")] }], []);

@@ -1,7 +1,7 @@
 import { command } from "../../../cli/commands/traffic";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { print } from "../../../client/terminal/print";
+import { print, warn } from "../../../client/terminal/print";
 import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { answerRequests } from "../../support/fake-launcher";
 
@@ -59,6 +59,21 @@ describe("the command traffic", () => {
     expect(await listed()).toMatchObject([{ kind: "block", target: "203.0.113.0/24", until: NOW + 3600 }]);
   });
 
+  it("names the blocks that remain for an address whose block is ended", async () => {
+    await traffic("block 203.0.113.0/24 203.0.113.7 198.51.100.7 192.0.2.1");
+    await traffic("block 203.0.113.7 198.51.100.0/24 --end");
+
+    expect(
+      jest
+        .mocked(warn)
+        .mock.calls.map(([text]) => text.replace(/ until.*/, ""))
+        .sort(),
+    ).toEqual([
+      "another block remains: 198.51.100.7 is blocked",
+      "another block remains: 203.0.113.0/24 is blocked",
+    ]);
+  });
+
   it("turns maintenance on for the services of an application that have routes, without an end", async () => {
     await traffic("maintenance blog --allow 192.0.2.1 --allow 2001:db8::/64");
 
@@ -102,6 +117,7 @@ describe("the command traffic", () => {
 
   it.each([
     ["block", "needs an address"],
+    ["unblock 192.0.2.1", "add --end to undo one"],
     ["block example.com", "block needs an address, or a network"],
     ["block 203.0.113.7/2", "at most a /8"],
     ["block ::ffff:0:0/96", "at most a /8"],

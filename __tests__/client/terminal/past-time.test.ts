@@ -14,6 +14,7 @@ describe("a time in the past", () => {
     ["2026-12-21T10:00Z", SEC],
     ["2026-12-21T11:00:05+01:00", SEC + 5],
     ["2026-12-21T10:00", new Date(2026, 11, 21, 10).getTime() / 1000],
+    ["2026-12-21 10:00", new Date(2026, 11, 21, 10).getTime() / 1000],
     ["2026-12-21", new Date(2026, 11, 21).getTime() / 1000],
   ])("%s is read", (text, seconds) => {
     expect(readPastTime(text, NOW)).toBe(seconds);

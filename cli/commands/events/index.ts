@@ -11,6 +11,7 @@ import { namesByAddress } from "../../../client/cluster/nodes";
 import { SIGNAL_MS } from "../../../client/cluster/ssh/ssh-until-interrupted";
 import { WHERE_TO_RUN } from "../../command-line/help";
 import { pastTime } from "../../command-line/parsers";
+import { checkPeriod } from "../../command-line/period";
 import { localTime } from "../../../client/terminal/past-time";
 import { print, warn } from "../../../client/terminal/print";
 import { type ClusterEvent, eventLine, plainEvent } from "./cluster-event";
@@ -63,6 +64,7 @@ export const command: Command = new Command("events")
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
   .action(async (typed: string[], options: EventsOptions) => events(await cluster(), typed, options));
+checkPeriod(command);
 
 /**
  * Prints what has started, ended, moved or failed, from the records of all masters that answer.

@@ -11,6 +11,7 @@ import { serviceNames, expandedName } from "../../../client/cluster/service-name
 import { SIGNAL_MS } from "../../../client/cluster/ssh/ssh-until-interrupted";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
+import { checkPeriod } from "../../command-line/period";
 import { COMMAND, warn } from "../../../client/terminal/print";
 import { localTime } from "../../../client/terminal/past-time";
 import { type KeptLine, keptLines, lastOfEach } from "./kept-lines";
@@ -82,6 +83,7 @@ export const command: Command = new Command("logs")
   .addOption(new Option("--no-color").hideHelp())
   .addHelpText("after", HELP)
   .action(async (typed: string[], options: LogsOptions) => logs(await cluster(), typed, options));
+checkPeriod(command);
 
 async function logs(cluster: DeployedCluster, typed: readonly string[], options: LogsOptions): Promise<void> {
   const hasPeriod = (options.since ?? options.until) !== undefined;

@@ -10,6 +10,7 @@ import type { History } from "../../../lib/contracts/release-format";
 import { changesVersions, liveAt, mergedHistory, versionsIn } from "../../../lib/contracts/release-history";
 import { clusterHelp } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
+import { checkPeriod } from "../../command-line/period";
 import { releasesOf, releaseTable, versionTable } from "./tables";
 
 /** Times are in seconds since 1970. */
@@ -72,6 +73,7 @@ export const command: Command = new Command("releases")
     if (options.at === undefined) printReleases(history, names, options);
     else printVersions(history, names, options.at, options);
   });
+checkPeriod(command);
 
 /** @throws Error if no master answers */
 async function askHistory(deployed: DeployedCluster): Promise<History> {

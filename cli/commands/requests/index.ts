@@ -20,6 +20,7 @@ import {
 } from "../../../lib/contracts/request-log";
 import { clusterHelp } from "../../command-line/help";
 import { numberParser, parser, pastTime } from "../../command-line/parsers";
+import { checkPeriod } from "../../command-line/period";
 import { askAgents } from "./ask-agents";
 import { type Releases, requestJson, requestLine, totalsLines, totalsOf } from "./report";
 
@@ -39,8 +40,9 @@ const TAIL = { lines: 100, since: 10_000, rows: 20, most: 100_000 };
 const statuses = parser("a list of statuses, like 404 or 5xx,429", (text) =>
   /^(?:[1-5](?:\d\d|xx)(?:,(?=.)|$))+$/i.test(text) ? text.replace(/x/gi, "").split(",") : undefined,
 );
+// Browsers encode blanks and letters beyond ASCII.
 const path = parser("a path that begins with /", (text) =>
-  text.startsWith("/") ? maskedPath(text) : undefined,
+  text.startsWith("/") ? maskedPath(text.replace(/[^!-~]+/g, encodeURIComponent)) : undefined,
 );
 const client = parser("an address, or a network like 203.0.113.0/24", (text) => {
   const bits = bitsOf(text);
@@ -95,7 +97,8 @@ export const command: Command = new Command("requests")
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
   .action(async (typed: string[], options: RequestsOptions) => {
-    if ((options.since ?? 0) > (options.until ?? Infinity)) throw new Error("--since must be before --until");
+    if (options.path?.includes("*"))
+      warn(`searching for ${options.path}, where * is no wildcard, but a part that the log hides`);
     const deployed = await cluster();
     const history = await askHistory(deployed);
     const releases = new Map(history.releases.map((release) => [release.id, release]));
@@ -106,6 +109,7 @@ export const command: Command = new Command("requests")
     };
     await (options.summary || options.top ? summarize : list)(deployed, query, options, releases);
   });
+checkPeriod(command);
 
 function conditionsOf({ since, until, status, path, client, slower, id }: RequestsOptions): Query {
   // Lines show whole seconds, so `--until` includes its own.

@@ -81,13 +81,19 @@ export function totalsOf(answers: readonly Found[], top: Grouping | undefined, r
       largest.map(([text, counts]) => {
         const [value = "", commit = "-"] = text.split(" ");
         return {
-          value: top === "minute" ? Date.parse(`${value}Z`) / 1000 : known(value),
+          value: typedValue(value, top),
           commit: known(commit) ?? undefined,
           requests: counts[0],
           errors: counts[1],
         };
       }),
   };
+}
+
+/** It has the same type as in a request's JSON. */
+function typedValue(value: string, top: Grouping): string | number | null {
+  if (top === "minute") return Date.parse(`${value}Z`) / 1000;
+  return top === "status" ? Number(value) : known(value);
 }
 
 function percentilesOf(durations: (readonly [ms: number, requests: number])[]): Totals["ms"] {
@@ -105,7 +111,7 @@ export function totalsLines(totals: Totals, top: Grouping | undefined, releases:
     times.join(", "),
   ];
   const rows = (totals.top ?? []).map(({ value, commit = "-", requests, errors }) => {
-    const name = typeof value === "number" ? localTime(value).slice(0, -3) : (value ?? "-");
+    const name = top === "minute" ? localTime(Number(value)).slice(0, -3) : String(value ?? "-");
     const names = top === "release" ? [releaseTime(name, releases), commit] : [name];
     return [String(requests), String(errors), ...names].map(printable);
   });
