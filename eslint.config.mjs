@@ -287,7 +287,17 @@ export default tseslint.config(
   },
   {
     files: ["__tests__/**/*.ts"],
-    rules: { "max-lines-per-function": "off" },
+    rules: {
+      "max-lines-per-function": "off",
+      "no-restricted-syntax": [
+        "error",
+        {
+          selector:
+            ":not(AwaitExpression, ReturnStatement, ArrowFunctionExpression) > CallExpression[callee.object.name='fc'][callee.property.name=/^(assert|sample)$/]",
+          message: "await or return this promise, or the test ends without its result",
+        },
+      ],
+    },
   },
   {
     files: ["*.js", "{machines,tools,cli,client,simulation,development,__tests__}/**/*.js"],

@@ -11,8 +11,8 @@ const COMMON = {
   runtime: "<rootDir>/__tests__/support/jest-runtime.js",
   moduleFileExtensions: ["ts", "js", "json", "node"],
   // These packages are ES modules, which Jest cannot require.
-  transform: { "\\.ts$|/node_modules/(commander|fast-check|pure-rand)/.+\\.js$": ["@swc/jest", SWC] },
-  transformIgnorePatterns: ["/node_modules/(?!commander/|fast-check/|pure-rand/)"],
+  transform: { "\\.ts$|/node_modules/(commander|fast-check)/.+\\.js$": ["@swc/jest", SWC] },
+  transformIgnorePatterns: ["/node_modules/(?!commander/|fast-check/)"],
 };
 const WITHOUT_CLUSTER = {
   ...COMMON,

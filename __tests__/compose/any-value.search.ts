@@ -1,13 +1,16 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse, stringify } from "yaml";
 import { seedsOr } from "../support/seeds";
 import { inspect } from "./application";
 import { READINGS } from "./readings";
 
 const SECONDS = Number(process.env.SEARCH_SECONDS ?? 0);
-const BUDGET = SECONDS > 0 ? { numRuns: Infinity, interruptAfterTimeLimit: 1000 * SECONDS } : { numRuns: 60 };
+const BUDGET =
+  SECONDS > 0
+    ? { numRuns: Infinity, plugins: [fc.interruptAfterTimeLimit(1000 * SECONDS)] }
+    : { numRuns: 60 };
 
-it.each(seedsOr([20261229]))("seed %i: any value anywhere gives findings, and no crash", (seed) => {
+it.each(seedsOr([20261229]))("seed %i: any value anywhere gives findings, and no crash", async (seed) => {
   const cases = ["mounts", "sizes, times and lists", "ports"].map(
     (name) => READINGS[name]?.files["compose.yaml"] as string,
   );
@@ -26,7 +29,7 @@ it.each(seedsOr([20261229]))("seed %i: any value anywhere gives findings, and no
   };
   const place = fc.array(fc.nat(), { minLength: 1, maxLength: 4 });
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...cases), place, odd, (file, choices, value) => {
       expect(
         inspect(stringify(replaced(parse(file), [0, 0, ...choices], value))).findings.refused,

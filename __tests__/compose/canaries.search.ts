@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { FILE } from "../../lib/compose/reading/file-keys";
 import { SERVICE } from "../../lib/compose/reading/service-keys";
@@ -81,18 +81,9 @@ function filesWith(text: string): object[] {
 const word = fc.constantFrom("canary", "Canary7x", "CANARY", "canaryé", `canary${"z".repeat(120)}`);
 const value = fc.tuple(word, fc.constantFrom(...' :=/.,-_@"\n\\$'), word).map((parts) => parts.join(""));
 const TEMPLATES = ["$A", "x${A:?}y", "./$A:/$A", "one=$A", "${B:?$A}"];
-const VALUES = fc.sample(value, { seed: seedsOr([20261231])[0], numRuns: TEMPLATES.length });
+const SEED = seedsOr([20261231])[0];
 
-it.each<[string, string]>([
-  ["$A", "canary"],
-  ["./$A:/$A", "canary"],
-  ["x${A:?}y", "canary\ncanary"],
-  ["$A", "zq"],
-  ["$A", "z:q"],
-  ["./$A:/$A", "q"],
-  ["$A", "q-z/zq.q7"],
-  ...TEMPLATES.map((text, index): [string, string] => [text, VALUES[index] as string]),
-])("no finding quotes .env, with %j at each key and the value %j", (text, secret) => {
+function expectNoQuote(text: string, secret: string): void {
   const lines = filesWith(text).flatMap((file) => {
     const { findings, ...rest } = inspect(stringify(file), { ".env": `A='${secret}'` });
     return [
@@ -103,4 +94,23 @@ it.each<[string, string]>([
 
   expect(lines.length).toBeGreaterThan(200);
   expect(lines.filter((line) => /canar|zzzz|(?<![\w:])(?:zq|[qz]|q7)\b/i.test(line))).toEqual([]);
-});
+}
+
+it.each([
+  ["$A", "canary"],
+  ["./$A:/$A", "canary"],
+  ["x${A:?}y", "canary\ncanary"],
+  ["$A", "zq"],
+  ["$A", "z:q"],
+  ["./$A:/$A", "q"],
+  ["$A", "q-z/zq.q7"],
+])("no finding quotes .env, with %j at each key and the value %j", expectNoQuote);
+
+it.each(TEMPLATES)(
+  `no finding quotes .env, with %j at each key and a value of seed ${SEED}`,
+  async (text) => {
+    const values = await fc.sample(value, { seed: SEED, numRuns: TEMPLATES.length });
+
+    expectNoQuote(text, values[TEMPLATES.indexOf(text)] as string);
+  },
+);

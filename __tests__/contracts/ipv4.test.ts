@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import {
   addressAt,
@@ -47,8 +47,10 @@ describe("parseNetwork", () => {
     expect(parseNetwork(text)).toBeUndefined();
   });
 
-  it("parses the output of formatCidr", () => {
-    fc.assert(fc.property(cidrs(), (network) => expect(parseNetwork(formatCidr(network))).toEqual(network)));
+  it("parses the output of formatCidr", async () => {
+    await fc.assert(
+      fc.property(cidrs(), (network) => expect(parseNetwork(formatCidr(network))).toEqual(network)),
+    );
   });
 });
 
@@ -92,8 +94,8 @@ describe("relations", () => {
     expect([cidrsOverlap(cidr(a), cidr(b)), cidrContains(cidr(a), cidr(b))]).toEqual([overlap, contains]);
   });
 
-  it("overlaps both ways, and two networks overlap only where one contains the other", () => {
-    fc.assert(
+  it("overlaps both ways, and two networks overlap only where one contains the other", async () => {
+    await fc.assert(
       fc.property(cidrs(), cidrs(), (a, b) => {
         expect(cidrsOverlap(a, b)).toBe(cidrsOverlap(b, a));
         expect(cidrsOverlap(a, b)).toBe(cidrContains(a, b) || cidrContains(b, a));

@@ -1,9 +1,9 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
-import { type TerraformStack, Token } from "cdktf";
+import type { TerraformStack } from "cdktf";
 
 import { ValidationError } from "../../lib/errors";
 import { configurationOf } from "../support/template";
@@ -35,15 +35,15 @@ export interface Taken {
 }
 
 /** Puts so many hostile texts there, and returns those that were taken. */
-export function checkTexts(name: string, place: Case<string>, numRuns: number): Taken[] {
+export async function checkTexts(name: string, place: Case<string>, numRuns: number): Promise<Taken[]> {
   const taken: Taken[] = [];
   const property = place.named ?? lastPart(name);
   const [like] = place.like;
   const expected = once(() => saidBy(stackWith(place, like as string)));
-  fc.assert(
+  await fc.assert(
     fc.property(hostileTexts(place.like, CANARY), (text) => {
-      // Errors name neither a secret nor the text of a token.
-      const isHidden = place.secret || Token.isUnresolved(text);
+      // Errors name neither a secret nor the text of a token, even of a broken one.
+      const isHidden = place.secret || text.includes("TfToken[");
       const told = isHidden ? undefined : JSON.stringify(place.told?.(text) ?? text).slice(0, 40);
       const stack = attempt(() => stackWith(place, text), property, told, place.nowhere ? Error : undefined);
       if (stack === undefined) return;

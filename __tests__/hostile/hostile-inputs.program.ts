@@ -10,7 +10,10 @@ describe("every string or number input of the library", () => {
     expect([...new Set(ways)].sort()).toEqual(publicInputs());
   });
 
-  it.each(Object.entries(TEXTS))("refuses a hostile text, or passes it on as data: %s", (name, place) => {
-    runByBash(place, checkTexts(name, place, 2));
-  });
+  it.each(Object.entries(TEXTS))(
+    "refuses a hostile text, or passes it on as data: %s",
+    async (name, place) => {
+      runByBash(place, await checkTexts(name, place, 2));
+    },
+  );
 });

@@ -14,8 +14,8 @@ describe("hostile inputs", () => {
     checkNumbers(name, place);
   });
 
-  it.each(Object.entries(TEXTS))("are refused, or arrive as data, by %s", (name, place) => {
-    const taken = checkTexts(name, place, TEXTS_EACH);
+  it.each(Object.entries(TEXTS))("are refused, or arrive as data, by %s", async (name, place) => {
+    const taken = await checkTexts(name, place, TEXTS_EACH);
     runByBash(place, taken);
     put += TEXTS_EACH;
     arrived += taken.length;

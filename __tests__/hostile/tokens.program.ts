@@ -2,7 +2,7 @@
 import { constants, gunzipSync } from "node:zlib";
 
 import { type TerraformStack, TerraformVariable, Testing } from "cdktf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { stepInput } from "../../client/stacks/template";
 import { seedsOr } from "../support/seeds";
@@ -45,11 +45,8 @@ type Trial = () => string | undefined;
 
 class Trials {
   public readonly evaluation = new Evaluation();
-  private readonly random: number[];
 
-  constructor(seed: number) {
-    this.random = fc.sample(fc.nat(), { seed, numRuns: 20_000 });
-  }
+  constructor(private readonly random: number[]) {}
 
   public of(name: string, place: Case<string>): Trial[] {
     const like = place.like[0] ?? "a secret 7";
@@ -212,7 +209,7 @@ describeTerraform("each kind of token in each text of the library", () => {
     const made = new Map<string, Trial[]>();
 
     beforeAll(async () => {
-      const trials = new Trials(seed);
+      const trials = new Trials(await fc.sample(fc.nat(), { seed, numRuns: 20_000 }));
       for (const [name, place] of cases) made.set(name, trials.of(name, place));
       await trials.evaluation.run();
     }, 20 * 60_000);

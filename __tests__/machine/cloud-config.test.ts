@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { cloudConfig, deterministicGzip } from "../../lib/machine/cloud-config";
 import { anyText } from "../support/any-text";
@@ -26,8 +26,8 @@ describe("cloudConfig", () => {
     });
   });
 
-  it("keeps every content as it is", () => {
-    fc.assert(
+  it("keeps every content as it is", async () => {
+    await fc.assert(
       fc.property(anyText, (content) => {
         const text = cloudConfig({ files: [{ path: "/a", mode: "0644", content }], command: ["/a"] });
 
@@ -38,8 +38,8 @@ describe("cloudConfig", () => {
 });
 
 describe("deterministicGzip", () => {
-  it("is read by every gunzip", () => {
-    fc.assert(
+  it("is read by every gunzip", async () => {
+    await fc.assert(
       fc.property(anyText, (text) => expect(gunzipSync(deterministicGzip(text)).toString()).toBe(text)),
     );
   });

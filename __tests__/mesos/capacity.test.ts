@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { capacityProblems } from "../../lib/mesos/workloads/placement/capacity";
 import type { Demand } from "../../lib/mesos/workloads/placement/demand";
@@ -146,7 +146,7 @@ describe("firstUnplaced", () => {
     expect(firstUnplaced({ count: 1 }, [demand("web", { cpus: 64 })])).toBeUndefined();
   });
 
-  it("is always found if the sums do not fit", () => {
+  it("is always found if the sums do not fit", async () => {
     const amounts = fc.record({
       replicas: fc.integer({ min: 1, max: 5 }),
       cpus: fc.integer({ min: 1, max: 190 }).map((hundredths) => hundredths / 100),
@@ -154,7 +154,7 @@ describe("firstUnplaced", () => {
       startsFirst: fc.constant(false),
     });
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(amounts, { maxLength: 8 }), (all) => {
         const demands = all.map((amount, index) => demand(`t${index}`, amount));
         const fits = problems(...demands).length === 0;

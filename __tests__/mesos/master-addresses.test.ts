@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { masterPlaces, quorum, zooKeeperUrl } from "../../lib/mesos/cluster/common/master-addresses";
 import { type Cidr, cidrContains, formatCidr, parseNetwork, subnetAt } from "../../lib/contracts/ipv4";
@@ -31,12 +31,12 @@ describe("masterPlaces", () => {
     expect(masterPlaces(subnets, masters).map(({ subnet, address }) => [subnet, address])).toEqual(places);
   });
 
-  it("never gives two the same address, nor one outside its subnet or kept by AWS", () => {
+  it("never gives two the same address, nor one outside its subnet or kept by AWS", async () => {
     const subnets = fc
       .tuple(cidrs(16, 20), fc.integer({ min: 1, max: 6 }))
       .map(([network, zones]) => Array.from({ length: zones }, (_, zone) => subnetAt(network, 28, zone)));
 
-    fc.assert(
+    await fc.assert(
       fc.property(subnets, fc.constantFrom(1, 3, 5), (networks, masters) => {
         const places = masterPlaces(networks.map(formatCidr), masters);
         const kept = ({ first }: Cidr, address: number) => address - first < 4 || address - first === 15;

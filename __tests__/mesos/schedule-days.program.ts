@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { calendarFault, lastDayOf } from "../../lib/mesos/workloads/jobs/calendar-event";
 
@@ -13,7 +13,7 @@ function daysBySystemd(event: string): string[] {
   return output.match(/(?<=: [A-Z][a-z]{2} )\d{4}-\d\d-\d\d(?= \S+ UTC)/g) ?? [];
 }
 
-it("finds the last day of a calendar event as systemd does, or that there is none", () => {
+it("finds the last day of a calendar event as systemd does, or that there is none", async () => {
   const parts = fc.tuple(
     fc.constantFrom("", "", "Mon ", "Sat..Sun ", "tue,Friday "),
     fc.constantFrom("2027-", "28-", "2027..2029-", "2025..2031/3-", "2100-", "2196/3-"),
@@ -32,7 +32,8 @@ it("finds the last day of a calendar event as systemd does, or that there is non
       "~28",
     ),
   );
-  const events = [...new Set(fc.sample(parts, { seed: 20261231, numRuns: 200 }).map((all) => all.join("")))];
+  const samples = await fc.sample(parts, { seed: 20261231, numRuns: 200 });
+  const events = [...new Set(samples.map((all) => all.join("")))];
   const found = events.map((event) => [event, lastDayOf(event)?.toISOString().slice(0, 10)]);
 
   expect(events.filter(calendarFault)).toEqual([]);

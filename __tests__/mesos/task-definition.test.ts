@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { Lazy, TerraformOutput, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 
@@ -54,8 +54,8 @@ describe("definitionText", () => {
     expect(definitionText(text)).toBe(expected);
   });
 
-  it("writes every value of a task to the file unchanged", () => {
-    fc.assert(
+  it("writes every value of a task to the file unchanged", async () => {
+    await fc.assert(
       fc.property(taskInfos, (info) => {
         const text = definitionText(info);
 
@@ -66,8 +66,8 @@ describe("definitionText", () => {
     );
   });
 
-  it("passes through cdktf unchanged too", () => {
-    const infos = fc.sample(taskInfos, { numRuns: 100, seed: 20261123 });
+  it("passes through cdktf unchanged too", async () => {
+    const infos = await fc.sample(taskInfos, { numRuns: 100, seed: 20261123 });
     const stack = testStack();
     new TerraformOutput(stack, "texts", { value: infos.map((info) => definitionText(info)) });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { type Cidr, cidrContains, cidrOf, cidrsOverlap, parseNetwork } from "../../lib/contracts/ipv4";
 import { FIXED_SUBNET_PREFIX, longestPrefix, MAX_ZONES, subnetCidrs } from "../../lib/network/subnet-cidrs";
@@ -33,8 +33,8 @@ describe("subnetCidrs", () => {
     expect(subnetCidrs(parseNetwork(text) as Cidr, zones)).toEqual({ reserved, publicCidrs, privateCidrs });
   });
 
-  it("never overlaps, and lies inside the network", () => {
-    fc.assert(
+  it("never overlaps, and lies inside the network", async () => {
+    await fc.assert(
       fc.property(networkAndZones, ([network, zones]) => {
         const { reserved, publicCidrs, privateCidrs } = subnetCidrs(network, zones);
         const all = parsed([reserved, ...publicCidrs, ...privateCidrs]);
@@ -46,8 +46,8 @@ describe("subnetCidrs", () => {
     );
   });
 
-  it("gives a zone the same subnets whatever the number of zones", () => {
-    fc.assert(
+  it("gives a zone the same subnets whatever the number of zones", async () => {
+    await fc.assert(
       fc.property(
         cidrs(16, longestPrefix(MAX_ZONES)),
         fc.integer({ min: 1, max: MAX_ZONES }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { TerraformOutput, TerraformVariable } from "cdktf";
 import { terraformLiteral } from "../../lib/private/terraform-literal";
@@ -21,16 +21,16 @@ describe("terraformLiteral", () => {
     expect(terraformLiteral(text)).toBe(expected);
   });
 
-  it("passes every text through Terraform unchanged", () => {
-    fc.assert(
+  it("passes every text through Terraform unchanged", async () => {
+    await fc.assert(
       fc.property(anyText, (text) => expect(readTemplate(terraformLiteral(text))).toBe(text)),
       { numRuns: 2000 },
     );
   });
 
-  it("passes every text through cdktf unchanged", () => {
+  it("passes every text through cdktf unchanged", async () => {
     const stack = testStack();
-    const texts = fc.sample(anyText, { numRuns: 300, seed: 20261123 });
+    const texts = await fc.sample(anyText, { numRuns: 300, seed: 20261123 });
     new TerraformOutput(stack, "texts", { value: texts.map(terraformLiteral) });
 
     const written: string[] = configurationOf(stack).output.texts.value;

@@ -40,13 +40,14 @@ describe("the checks of these starts detect real faults:", () => {
 
 /** How many of the services wait for ever where all look for an offer at once. */
 async function starvingWithoutTurns(seed: number): Promise<number> {
+  const services = await shuffledServices(seed);
   const cluster = await ServiceCluster.boot(seed);
   try {
     const starving = eventually(
       () => cluster.running.length + cluster.starving === SERVICES.length,
       30_000,
     ).then(() => cluster.starving);
-    await cluster.startByHand(shuffledServices(seed), 0.4, starving);
+    await cluster.startByHand(services, 0.4, starving);
     return await starving;
   } finally {
     await cluster.close();

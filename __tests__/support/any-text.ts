@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** What template languages, shells and JSON trip over. */
 const TROUBLE = [

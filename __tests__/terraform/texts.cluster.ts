@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -58,35 +58,36 @@ const NASTIEST = [
 const givable = anyText.filter(
   (text) => !/[\0\p{Surrogate}]/u.test(text) && !/\{TfToken\[[^\]]+\]\}/.test(text) && !hasPlaceholder(text),
 );
-const RANDOM = fc.sample(givable, { seed: SEED, numRuns: 120 });
-const TEXTS = [...NASTIEST, ...RANDOM];
-
-const ENVIRONMENT = Object.fromEntries(TEXTS.map((text, index) => [`TEXT_${index}`, text]));
-const ARGUMENTS = TEXTS.filter((_, index) => index % 4 === 0 || index < NASTIEST.length);
-const SHELL_TEXT = TEXTS.join("\n");
 
 /** A value only Terraform knows. */
 const VALUE = 'quotes " and \\ and ${not} %{this}\nlines <&> é 🧦\tend';
 
 const IMAGE = { image: "weaveworksdemos/catalogue-db:0.3.0", startTimeoutSec: 60 };
-const TASKS: Record<string, Omit<MesosTaskProps, "cluster" | "taskName">> = {
-  "in-environment": { ...IMAGE, command: ["/bin/sleep", "infinity"], environment: ENVIRONMENT },
-  "in-arguments": {
-    ...IMAGE,
-    args: ["/bin/sh", "-c", "sleep infinity; exit", ...ARGUMENTS],
-    environment: { MYSQL_ALLOW_EMPTY_PASSWORD: "yes" },
-  },
-  "in-command": { ...IMAGE, command: ["/bin/sh", "-c", "sleep infinity; exit", ...ARGUMENTS] },
-  "in-shell": { ...IMAGE, shellCommand: `sleep infinity; exit\n${SHELL_TEXT}` },
-};
+const TASK_NAMES = ["in-environment", "in-arguments", "in-command", "in-shell"] as const;
+
+/** Tasks that each hold the texts in another place. */
+async function tasksWithTexts() {
+  const texts = [...NASTIEST, ...(await fc.sample(givable, { seed: SEED, numRuns: 120 }))];
+  const environment = Object.fromEntries(texts.map((text, index) => [`TEXT_${index}`, text]));
+  const args = texts.filter((_, index) => index % 4 === 0 || index < NASTIEST.length);
+  const command = ["/bin/sh", "-c", "sleep infinity; exit", ...args];
+  return {
+    "in-environment": { ...IMAGE, command: ["/bin/sleep", "infinity"], environment },
+    "in-arguments": { ...IMAGE, args: command, environment: { MYSQL_ALLOW_EMPTY_PASSWORD: "yes" } },
+    "in-command": { ...IMAGE, command },
+    "in-shell": { ...IMAGE, shellCommand: `sleep infinity; exit\n${texts.join("\n")}` },
+  } satisfies Record<(typeof TASK_NAMES)[number], Partial<MesosTaskProps>>;
+}
 
 describeTerraform("any text", () => {
+  let tasks: Awaited<ReturnType<typeof tasksWithTexts>>;
   let hosts: LoopbackHosts;
   let host: LoopbackHost;
   let applied: TerraformRun;
   const machine = () => host.machine;
 
   beforeAll(async () => {
+    tasks = await tasksWithTexts();
     hosts = await LoopbackHosts.start();
     host = await hosts.boot("i-texts");
     const key = join(hosts.directory, "the key's {fi|e} é 🧦;$".replace("$", ""));
@@ -96,14 +97,14 @@ describeTerraform("any text", () => {
       const value = new TerraformVariable(stack, "value", { type: "string" });
       value.overrideLogicalId("value");
       const cluster = hosts.cluster(stack, { masters: [host], ssh: { privateKeyFile: key } });
-      for (const [taskName, props] of Object.entries(TASKS)) {
+      for (const [taskName, props] of Object.entries(tasks)) {
         new MesosTask(stack, taskName, { cluster, taskName, user: "root", ...props });
       }
       const environment = { VALUE: value.stringValue, AROUND: `before ${value.stringValue} after` };
       new MesosTask(stack, "of-terraform", {
         cluster,
         taskName: "of-terraform",
-        ...TASKS["in-command"],
+        ...tasks["in-command"],
         environment,
       } as MesosTaskProps);
     });
@@ -115,9 +116,9 @@ describeTerraform("any text", () => {
     expect(applied).toMatchObject({ code: 0 });
   });
 
-  it.each(Object.keys(TASKS))("arrives unchanged in the definition: %s", async (taskName) => {
+  it.each(TASK_NAMES)("arrives unchanged in the definition: %s", async (taskName) => {
     const expected = taskInfo(
-      { ...testTask({ taskName, user: "root", ...TASKS[taskName] }), isPlainMesos: true },
+      { ...testTask({ taskName, user: "root", ...tasks[taskName] }), isPlainMesos: true },
       expect.stringMatching(new RegExp(`^${taskName}-1-\\d{14}$`)) as string,
     );
     const { labels, ...arrived } = await definition(machine(), taskName);
@@ -132,20 +133,23 @@ describeTerraform("any text", () => {
   it("arrives in the environment of the process", async () => {
     expect({ seed: SEED, ...(await taskEnvironment(machine(), "in-environment-1")) }).toMatchObject({
       seed: SEED,
-      ...ENVIRONMENT,
+      ...tasks["in-environment"].environment,
     });
   });
 
   it.each(["in-arguments", "in-command"])("arrives in the arguments of the process: %s", async (task) => {
     const given = await taskArguments(machine(), `${task}-1`);
 
-    expect({ seed: SEED, given: given.slice(3) }).toEqual({ seed: SEED, given: ARGUMENTS });
+    expect({ seed: SEED, given: given.slice(3) }).toEqual({
+      seed: SEED,
+      given: tasks["in-command"].command.slice(3),
+    });
   });
 
   it("arrives as the script of the shell", async () => {
     const [, , script] = await taskArguments(machine(), "in-shell-1");
 
-    expect({ seed: SEED, script }).toEqual({ seed: SEED, script: `sleep infinity; exit\n${SHELL_TEXT}` });
+    expect({ seed: SEED, script }).toEqual({ seed: SEED, script: tasks["in-shell"].shellCommand });
   });
 
   it("of a Terraform value arrives too", async () => {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { maskedPath, parseLine } from "../../../lib/contracts/request-log";
 import { LogLines } from "../../../machines/agent/request-log/lines";
 
@@ -49,7 +49,7 @@ describe("the path in the log", () => {
 });
 
 describe("a line of the log", () => {
-  it("is one printable line with the masked path, whatever the path and the host are", () => {
+  it("is one printable line with the masked path, whatever the path and the host are", async () => {
     const text = (...more: string[]) =>
       fc
         .array(fc.constantFrom(..."/aZ9-_.=%;\u001b\u009b\t", "abcdefghi", ...more), { maxLength: 30 })
@@ -60,7 +60,7 @@ describe("a line of the log", () => {
       expect(request).toMatchObject({ status: "200", path: maskedPath(`/${path.replace(/\t/g, "#09")}`) });
       expect(["-", host]).toContain(request?.host);
     });
-    fc.assert(property, { seed: 1, numRuns: 2000 });
+    await fc.assert(property, { seed: 1, numRuns: 2000 });
   });
 
   it("has the replica and its release, also after the replica has ended", () => {

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkSchedule, localText, nextTime } from "../../../machines/launcher/jobs/calendar";
 import { nodeProcesses } from "../../../machines/runtime/system/node-processes";
 import type { Processes } from "../../../machines/runtime/system/ports";
@@ -109,7 +109,7 @@ it.each(["*-02-30 03:00", "Sun,Tue *-02-30 03:00", "*-04,06,09,11-31 03:00", "Mo
   },
 );
 
-it("the synth refuses exactly the calendar events that systemd refuses", () => {
+it("the synth refuses exactly the calendar events that systemd refuses", async () => {
   const number = (most: number) => fc.oneof(fc.nat(most + 1), fc.constantFrom(0, 1, most));
   const optional = (sign: string, part: fc.Arbitrary<number | string>, rarity = 3) =>
     fc.tuple(fc.nat(rarity), part).map(([luck, value]) => (luck === 0 ? `${sign}${value}` : ""));
@@ -134,7 +134,7 @@ it("the synth refuses exactly the calendar events that systemd refuses", () => {
     ),
     ...[field(23), fc.constant(":"), field(59), optional(":", field(59))],
   );
-  const events = fc.sample(event, { seed: 20261228, numRuns: 1500 });
+  const events = await fc.sample(event, { seed: 20261228, numRuns: 1500 });
   const { stderr } = spawnSync("systemd-analyze", ["calendar", "--", ...events], { encoding: "utf8" });
   const refused = new Set([...stderr.matchAll(/^Failed to [^']*'(.*)': /gm)].map(([, schedule]) => schedule));
 

@@ -14,13 +14,14 @@ describe("nodeEnv", () => {
     expect(nodeEnv({ A: "1", B: "2", A_B: "3" })).toBe(nodeEnv({ A_B: "3", B: "2", A: "1" }));
   });
 
-  it("reaches a shell as it was", () => {
-    const words = Object.keys(settingTexts).map((key) => `"$${key}"`);
-    const script = `set -eu\n${nodeEnv(settingTexts)}\nprintf '%s\\0' ${words.join(" ")}`;
+  it("reaches a shell as it was", async () => {
+    const settings = await settingTexts();
+    const words = Object.keys(settings).map((key) => `"$${key}"`);
+    const script = `set -eu\n${nodeEnv(settings)}\nprintf '%s\\0' ${words.join(" ")}`;
 
     const { stdout } = spawnSync("bash", ["-c", script], { encoding: "utf8" });
 
-    expect(stdout.split("\0").slice(0, -1)).toEqual(Object.values(settingTexts));
+    expect(stdout.split("\0").slice(0, -1)).toEqual(Object.values(settings));
   });
 
   test.each(["", "key", "1KEY", "KEY-1", "KEY\n"])("fails when a key is %j", (key) => {

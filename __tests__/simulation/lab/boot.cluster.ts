@@ -144,7 +144,8 @@ describe("machines of a lab", () => {
   });
 
   it("pass a unit each setting of a node as one argument, whatever it holds", async () => {
-    const words = Object.keys(settingTexts).map((key) => `\${${key}}`);
+    const settings = await settingTexts();
+    const words = Object.keys(settings).map((key) => `\${${key}}`);
     const unit = [
       "[Service]",
       "Type=oneshot",
@@ -152,12 +153,12 @@ describe("machines of a lab", () => {
       "StandardOutput=truncate:/run/told",
       `ExecStart=printf '%%s\\\\n' ${words.join(" ")}`,
     ];
-    fs.writeFileSync(two.master.file("/run/told.env") as string, nodeEnv(settingTexts));
+    fs.writeFileSync(two.master.file("/run/told.env") as string, nodeEnv(settings));
     fs.writeFileSync(two.master.file("/run/systemd/system/tell.service") as string, unit.join("\n"));
 
     expect(await output(two.master, "systemctl", "start", "tell.service")).toBe("");
     const told = fs.readFileSync(two.master.file("/run/told") as string, "utf8");
-    expect(told.split("\n").slice(0, -1)).toEqual(Object.values(settingTexts));
+    expect(told.split("\n").slice(0, -1)).toEqual(Object.values(settings));
   });
 
   it("let the key log in as the image's user, who may use sudo", async () => {

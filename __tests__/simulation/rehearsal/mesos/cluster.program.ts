@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ClusterEvent } from "../../../../simulation/mesos/cluster-event";
 import { ClusterState, freeOf, liveTasks } from "../../../../simulation/mesos/cluster-state";
 import { ModelCluster, taskOf } from "./model";
@@ -54,8 +54,8 @@ describe("a cluster", () => {
 
   it.each([["0.3"], ["0.1"]])(
     "brings up 14 tasks of %s cpu side by side on 3 agents, whatever the order",
-    (cpus) => {
-      fc.assert(
+    async (cpus) => {
+      await fc.assert(
         fc.property(fc.integer(), (seed) => {
           const cluster = new ModelCluster({ agents: 3, seed, lags: true });
           for (let task = 0; task < 14; task++) cluster.execute(taskOf(`t${task}`, `cpus:${cpus};mem:32`));
@@ -257,8 +257,8 @@ describe("a cluster", () => {
 });
 
 describe("a cluster under any sequence of events", () => {
-  it("never overcommits an agent, sends a suppressed offer, or forgets a live task", () => {
-    fc.assert(
+  it("never overcommits an agent, sends a suppressed offer, or forgets a live task", async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.array(anyStep(), { maxLength: 60 }), (seed, steps) => {
         const cluster = new ModelCluster({ masters: ["a", "b", "c"], agents: 2, seed });
         for (const step of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expectEventually, processesWith } from "../support";
 import {
   AGENT,
@@ -21,7 +21,7 @@ const RUNS = 3;
 describe("the simulator matches the recordings of a real Mesos", () => {
   let machines: StandInMachines;
   beforeAll(async () => {
-    const third = fc.sample(fc.nat(250), { seed: SEED, numRuns: 3 });
+    const third = await fc.sample(fc.nat(250), { seed: SEED, numRuns: 3 });
     machines = await StandInMachines.boot(third.map((octet, n) => `10.${n}.${octet}.4`));
   });
   afterAll(() => machines.close());
@@ -35,7 +35,7 @@ describe("the simulator matches the recordings of a real Mesos", () => {
       ...options,
     });
   const inManyWorlds = (check: (world: World) => Promise<void>) =>
-    fc.assert(fc.asyncProperty(WORLDS, check), { seed: SEED, numRuns: RUNS, endOnFailure: true });
+    fc.assert(fc.property(WORLDS, check), { seed: SEED, numRuns: RUNS, endOnFailure: true });
 
   itReplaysRecordings((replay, { hasOneAgent, losesAgents }) =>
     inManyWorlds((world) => {

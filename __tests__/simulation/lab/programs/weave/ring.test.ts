@@ -51,10 +51,10 @@ describe("ring", () => {
     expect(freeAddress(ring, "b", [], RANGE)).toBeUndefined();
   });
 
-  it("stays complete through any transfers, and never gives away an address in use", () => {
+  it("stays complete through any transfers, and never gives away an address in use", async () => {
     const peer = fc.constantFrom("a", "b", "c", "d");
     const step = fc.record({ kind: fc.constantFrom("donate", "takeOver", "take"), from: peer, to: peer });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let ring = divide(RANGE, ["a", "b"]);
         const taken: { address: number; by: string }[] = [];

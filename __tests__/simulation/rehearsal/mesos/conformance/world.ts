@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ClusterState } from "../../../../../simulation/mesos/cluster-state";
 import type { StandInCluster } from "./stand-in-cluster";
 
