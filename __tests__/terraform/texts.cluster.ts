@@ -167,6 +167,10 @@ describeTerraform("any text", () => {
       .filter(({ change }) => change.actions.join() !== "no-op")
       .map(({ address, change }) => [address.replace(/_[0-9A-F]{8}$/, ""), change.actions]);
 
-    expect(changed).toEqual([["null_resource.of-terraform", ["delete", "create"]]]);
+    expect(changed).toEqual([
+      ["null_resource.of-terraform", ["delete", "create"]],
+      // Every change of a task is recorded as a release.
+      ["terraform_data.Cluster_Launcher_Release", ["delete", "create"]],
+    ]);
   });
 });
