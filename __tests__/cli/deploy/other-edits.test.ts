@@ -107,3 +107,7 @@ test("the progress of a renewal leaves out systemd's advice to reload", () => {
 
   expect(scriptEvent(line)).toEqual({});
 });
+
+test("the progress leaves out a script's empty lines", () => {
+  expect(scriptEvent("")).toEqual({});
+});

@@ -213,7 +213,11 @@ export class Tracker {
 /** The event for a line that is none. One that is not known is a message, so that no warning is lost. */
 export function scriptEvent(text: string): StepEvent {
   // Our scripts reload systemd when that is needed. Newer versions of systemctl also print this after each `enable --no-reload`.
-  return isSuccessLine(text) || /^Warning: The unit file, .* changed on disk\./.test(text) ? {} : { text };
+  return text.trim() === "" ||
+    isSuccessLine(text) ||
+    /^Warning: The unit file, .* changed on disk\./.test(text)
+    ? {}
+    : { text };
 }
 
 /** A service keeps running if only its masters or the cluster's `repair` have changed, so its step is not "starting". */
