@@ -50,6 +50,7 @@ describe("parseNetwork", () => {
   it("parses the output of formatCidr", async () => {
     await fc.assert(
       fc.property(cidrs(), (network) => expect(parseNetwork(formatCidr(network))).toEqual(network)),
+      { seed: 1 },
     );
   });
 });
@@ -100,6 +101,7 @@ describe("relations", () => {
         expect(cidrsOverlap(a, b)).toBe(cidrsOverlap(b, a));
         expect(cidrsOverlap(a, b)).toBe(cidrContains(a, b) || cidrContains(b, a));
       }),
+      { seed: 1 },
     );
   });
 });

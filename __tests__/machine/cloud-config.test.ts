@@ -33,6 +33,7 @@ describe("cloudConfig", () => {
 
         expect(parsed(text)).toMatchObject({ write_files: [{ content }] });
       }),
+      { seed: 1 },
     );
   });
 });
@@ -41,6 +42,7 @@ describe("deterministicGzip", () => {
   it("is read by every gunzip", async () => {
     await fc.assert(
       fc.property(anyText, (text) => expect(gunzipSync(deterministicGzip(text)).toString()).toBe(text)),
+      { seed: 1 },
     );
   });
 

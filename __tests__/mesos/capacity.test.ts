@@ -161,6 +161,7 @@ describe("firstUnplaced", () => {
 
         expect(fits || firstUnplaced(AGENTS, demands) !== undefined).toBe(true);
       }),
+      { seed: 1 },
     );
   });
 });

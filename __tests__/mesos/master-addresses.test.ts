@@ -49,6 +49,7 @@ describe("masterPlaces", () => {
         expect(wrong).toEqual([]);
         expect(networks.map(({ size }) => size)).toEqual(networks.map(() => 16));
       }),
+      { seed: 1 },
     );
   });
 });

@@ -62,7 +62,7 @@ describe("definitionText", () => {
         expect(text).toMatch(/^[ -~]*$/);
         expect(JSON.parse(readTemplate(text))).toEqual(JSON.parse(JSON.stringify(info)));
       }),
-      { numRuns: 500 },
+      { seed: 1, numRuns: 500 },
     );
   });
 

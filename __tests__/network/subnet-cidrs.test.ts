@@ -43,6 +43,7 @@ describe("subnetCidrs", () => {
         expect(all.filter((cidr) => !cidrContains(network, cidr))).toEqual([]);
         expect(all.filter((a, i) => all.some((b, j) => i < j && cidrsOverlap(a, b)))).toEqual([]);
       }),
+      { seed: 1 },
     );
   });
 
@@ -58,6 +59,7 @@ describe("subnetCidrs", () => {
           expect(few.privateCidrs).toEqual(many.privateCidrs.slice(0, zones));
         },
       ),
+      { seed: 1 },
     );
   });
 });

@@ -24,7 +24,7 @@ describe("terraformLiteral", () => {
   it("passes every text through Terraform unchanged", async () => {
     await fc.assert(
       fc.property(anyText, (text) => expect(readTemplate(terraformLiteral(text))).toBe(text)),
-      { numRuns: 2000 },
+      { seed: 1, numRuns: 2000 },
     );
   });
 

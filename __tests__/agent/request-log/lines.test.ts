@@ -102,3 +102,10 @@ describe("a line of the log", () => {
     );
   });
 });
+
+it("drops the bytes with which HAProxy wakes its threads, and keeps the lines around them", () => {
+  const lines = new LogLines();
+
+  expect(lines.of(`cc${sent("/a")}c${sent("/b")}c`)).toBe(lines.of(sent("/a") + sent("/b")));
+  expect(lineOf(`c${sent("/a")}`)?.path).toBe("/a");
+});

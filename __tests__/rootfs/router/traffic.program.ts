@@ -234,19 +234,24 @@ describe("the log of requests", () => {
 
   it("keeps a pipe full of whole lines while nothing reads it, and drops the rest without a failed request", async () => {
     log.stop();
-    // The pipe has 256 pages, and each takes two such lines.
+    // The pipe has 256 pages, and each takes three such lines: HAProxy cuts a path at 1,024 bytes.
     const url = `http://other.lan/unread${"/long".repeat(390)}`;
     const answers = await router.machine.output(
-      `curl --silent --noproxy '*' --resolve other.lan:80:127.0.0.1 '${url}?[1-600]'`,
+      `curl --silent --noproxy '*' --resolve other.lan:80:127.0.0.1 '${url}?[1-900]'`,
     );
     await startLog();
 
-    expect(answers.match(/No application/g)).toHaveLength(600);
+    expect(answers.match(/No application/g)).toHaveLength(900);
     const kept = () => logged().filter((one) => one?.path.startsWith("/unread/")).length;
-    await becomes(() => kept() >= 500, true);
+    await becomes(() => kept() >= 700, true);
     expect(await lineOf(await router.ask("http://web.lan/after"))).toMatchObject({ path: "/after" });
-    expect(kept()).toBeLessThan(600);
-    expect(logged()).not.toContain(undefined);
+    expect(kept()).toBeLessThan(900);
+    expect(
+      logText()
+        .split("\n")
+        .slice(0, -1)
+        .filter((line) => !parseLine(line)),
+    ).toEqual([]);
   });
 
   it("goes on after a restart of HAProxy, and begins if HAProxy starts first", async () => {

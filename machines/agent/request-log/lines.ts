@@ -20,8 +20,11 @@ const HEAD = String.raw`(\d{10})(\d{3}) (\S+ \S+) client=(?:- )?(\S+)(?: [\da-f.
 /** The rest of a line that can stay as it is. Most can, and to take each apart would cost more than all else. */
 const PLAIN = String.raw` status=\d+ bytes=\d+ ms=\d+ id=\S+ method=${METHOD} path=${PLAIN_PATH} host=${HOST}\n`;
 
-/** The last choice takes HAProxy's other messages. */
-const SENT = new RegExp(String.raw`^${HEAD}(?:(?=${PLAIN})|( status=.*))|^.*\n`, "gm");
+/**
+ * The last choice takes HAProxy's other messages. To wake a thread that has not started yet, HAProxy writes a `c` to descriptor 0, which
+ * is the pipe.
+ */
+const SENT = new RegExp(String.raw`^c*${HEAD}(?:(?=${PLAIN})|( status=.*))|^.*\n?`, "gm");
 
 /** HAProxy cuts a long line, even within the method. */
 const REST = new RegExp(

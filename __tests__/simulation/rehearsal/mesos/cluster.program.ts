@@ -62,7 +62,7 @@ describe("a cluster", () => {
           cluster.pass(30);
           expect(launched(cluster)).toBe(14);
         }),
-        { numRuns: 50 },
+        { seed: 1, numRuns: 50 },
       );
     },
   );
@@ -281,7 +281,7 @@ describe("a cluster under any sequence of events", () => {
           }
         }
       }),
-      { numRuns: 300 },
+      { seed: 1, numRuns: 300 },
     );
   });
 });

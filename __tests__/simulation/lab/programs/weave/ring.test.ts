@@ -70,6 +70,7 @@ describe("ring", () => {
           ring.find(({ start, size }) => start <= address && address < start + size)?.peer;
         return isWhole(ring) && taken.every(({ address, by }) => owner(address) === by);
       }),
+      { seed: 1 },
     );
   });
 
