@@ -52,7 +52,10 @@ describe("set-up-router on an agent that has another version of the router", () 
     box.write("upload/settings.json", settings);
 
     expect(await install()).toMatchObject({ code: 0, stderr: "" });
-    expect(box.read("steps").match(/.*start \S+/g)).toEqual([...first, "restart mesos-router-follow.service"]);
+    expect(box.read("steps").match(/.*start \S+/g)).toEqual([
+      ...first,
+      "restart mesos-router-follow.service",
+    ]);
   });
 
   it("writes its files to the disk although another program's draft vanishes", async () => {

@@ -82,10 +82,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...routes.flatMap(userList),
     ...routes.flatMap(limitTables),
     frontend(around),
-    ...logging(
-      around.requestLog !== false,
-      around.trustedProxies.length > 0,
-    ),
+    ...logging(around.requestLog !== false, around.trustedProxies.length > 0),
     ...proxies(around.trustedProxies),
     DENY_ODD_HOSTS,
     FORWARDED,
