@@ -2,6 +2,7 @@ import * as http from "node:http";
 import type * as net from "node:net";
 import { text } from "node:stream/consumers";
 import * as tls from "node:tls";
+import { tlsOver } from "../../support/tls-over";
 
 /** How a request is sent. */
 export interface RequestOptions {
@@ -37,8 +38,7 @@ export function keptConnection(url: string, { connect, ca }: RequestOptions, kee
   const { protocol, hostname: servername } = new URL(url);
   const createConnection = (_: unknown, done: (error: Error | null, socket?: net.Socket) => void) =>
     void connect().then(
-      (socket) =>
-        done(null, protocol === "https:" ? tls.connect({ socket, servername, ca }) : socket.resume()),
+      (socket) => done(null, protocol === "https:" ? tlsOver(socket, { servername, ca }) : socket.resume()),
       done,
     );
   return Object.assign(new http.Agent({ keepAlive, maxSockets: 1 }), { createConnection });

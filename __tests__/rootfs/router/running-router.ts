@@ -2,7 +2,8 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import * as http from "node:http";
 import type { Socket } from "node:net";
-import * as tls from "node:tls";
+import type * as tls from "node:tls";
+import { tlsOver } from "../../support/tls-over";
 import { keyOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import type { Machine } from "../../../machines/agent/machine";
 import { askHaproxy } from "../../../machines/agent/routes";
@@ -129,7 +130,7 @@ export class RunningRouter {
 
   async connectTls(servername: string, protocol = "http/1.1", from?: string): Promise<tls.TLSSocket> {
     const options = { servername, ALPNProtocols: [protocol], rejectUnauthorized: false };
-    const socket = tls.connect({ socket: await this.net.connect(443, from), ...options });
+    const socket = tlsOver(await this.net.connect(443, from), options);
     await once(socket, "secureConnect");
     return socket;
   }
