@@ -75,7 +75,9 @@ export async function inSession(
   };
   let copies: StateCopies | undefined;
   let closed: Promise<void> | undefined;
-  const endChanges = (): void => void (closed ??= copies?.save().then(() => copies?.close()));
+  // A failure is thrown at the end, when this is awaited.
+  const endChanges = (): void =>
+    void (closed ??= copies?.save().finally(() => copies?.close()))?.catch(() => undefined);
   try {
     const removed = await removedStacks(project, all, stop.signal);
     const named = removed.filter(
