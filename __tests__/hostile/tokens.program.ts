@@ -36,7 +36,8 @@ const BECOMES_SECRET = /Headers$/;
 const UNUSED = /^SecurityGuard\./;
 
 /** In these cases no resource uses the text, or only in an expression that needs AWS. Terraform must still be able to read it. */
-const UNSEEN = /^NetworkAttributes\.public|\.portCidrs |\.\w+RoleArns? |^StoredSecretOptions\.keyArn/;
+const UNSEEN =
+  /^NetworkAttributes\.public|\.portCidrs |\.\w+RoleArns? |^StoredSecretOptions\.keyArn|^CostReportProps\./;
 
 const PLACEHOLDER = /TfToken|Map Token Value|\de\+2[89]\d/i;
 

@@ -60,7 +60,7 @@ class Master extends RouterMachine {
     const server = http.createServer((_, response) => response.end(this.shared()));
     await network.serve(server, this.address, 5050);
     const unit = this.read(`${ROOT}/systemd/mesos-certificates.service`);
-    this.begin(`exec ${/^ExecStart=(.*)/m.exec(unit)?.[1]?.replaceAll(`/${ROOT}/`, "")}`);
+    this.begin(`exec ${/^ExecStart=(.*)/m.exec(unit)?.[1]}`);
     await becomes(() => this.shared().length > 0, true);
     return this;
   }

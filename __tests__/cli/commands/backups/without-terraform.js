@@ -54,6 +54,7 @@ const MODULES = {
     backupJobs: () => ["nightly"],
   },
   "cli/deploy/deploy": { deployStacks: nothing },
+  "cli/deploy/planned-commits": { refuseOlderCommits: nothing },
   "cli/deploy/session": { inSession },
   "cli/deploy/start": { requireTerminal: nothing, afterSynth: (_options, load) => load() },
   "cli/migration/old-commands-recover": {
