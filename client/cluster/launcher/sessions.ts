@@ -42,6 +42,7 @@ interface Rest {
 export function overSessions(open: OpenChannel): Ask {
   const sessions = new Map<string, Session>();
   const idle = new Map<Session, Rest>();
+  const pings = new WeakMap<Session, Promise<unknown>>();
 
   const drop = (session: Session): void => {
     if (sessions.get(session.host) === session) sessions.delete(session.host);
@@ -59,8 +60,13 @@ export function overSessions(open: OpenChannel): Ask {
       if (known.hasEnded || restMs > IDLE_MS) drop(known);
       // A change cannot be repeated safely, so it must not be the one to find that Ctrl-C or a reboot has ended the connection.
       else if (!isRead(request) && !(rest.isFresh && restMs < FRESH_MS))
-        await known.ask("ping", {}).catch(() => drop(known));
+        pings.set(
+          known,
+          known.ask("ping", {}).catch(() => drop(known)),
+        );
     }
+    // It may be the ping of another change, such as a record that nobody awaits.
+    if (known !== undefined && !isRead(request)) await pings.get(known);
     const session = sessions.get(host) ?? new Session(host, open, isRead);
     sessions.set(host, session);
     return session;

@@ -112,6 +112,29 @@ describe("sessions", () => {
     expect(sent.at(-1)).toBe(next);
   });
 
+  it("hold a second change back during a ping, and send both on a new connection if that fails", async () => {
+    const { sent, channels, ask, say } = byHand();
+    const first = ask("a", "is-leading", {});
+    await nextTurn();
+    say({ ready: {} });
+    say({ id: 1, result: true });
+    await first;
+    await nextTurn();
+    sent.length = 0;
+    const both = Promise.allSettled([ask("a", "pause", { name: "web" }), ask("a", "pause", { name: "db" })]);
+    await nextTurn();
+    expect(sent).toEqual(["ping"]);
+    channels[0]?.ended("unreachable", "Connection closed");
+    await nextTurn();
+    expect(channels).toHaveLength(2);
+    channels[1]?.ended("unreachable", "Connection refused");
+
+    expect(await both).toMatchObject([
+      { reason: { code: "unreachable" } },
+      { reason: { code: "unreachable" } },
+    ]);
+  });
+
   it("send no change before the launcher is ready", async () => {
     const { sent, channels, ask } = byHand();
     const asked = ask("a", "pause", { name: "web" });
