@@ -48,3 +48,16 @@ it("starts no compiler once all is cached, and uses tsx where it cannot save a c
   fs.writeFileSync(at("node_modules/.cache"), "");
   expect(run()).toContain("tsx/dist");
 });
+
+it("does not bundle the cache where the packages are read-only", () => {
+  fs.rmSync(at("node_modules/.cache"), { recursive: true, force: true });
+  // Root may write everywhere.
+  const script = `
+    require("node:fs").accessSync = () => { throw new Error("EACCES"); };
+    const load = require("node:module").prototype.require;
+    require("node:module").prototype.require = function (id) { if (this.id.endsWith("loader/index.js")) console.log(id); return load.call(this, id); };
+    require("./cli/loader");`;
+  const { stdout } = spawnSync(process.execPath, ["-e", script], { cwd: directory, encoding: "utf8" });
+
+  expect(stdout.split("\n").filter((id) => /^(?:esbuild|tsx)/.test(id))).toEqual(["tsx/cjs"]);
+});

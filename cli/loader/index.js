@@ -11,6 +11,8 @@ const SOURCES = ["cached-modules.ts", "code-cache.ts"].map((name) => fs.realpath
 
 /** The cache is TypeScript too, so its compiled code has a file of its own. Returns its exports, unless it can save nothing here. */
 function loadCache() {
+  // First, or each start with read-only packages would compile the cache in vain.
+  fs.accessSync(PACKAGES, fs.constants.W_OK);
   const hash = SOURCES.reduce((sum, file) => sum.update(fs.readFileSync(file)), createHash("sha256"));
   const file = join(PACKAGES, ".cache/cdktf-mesos-loader", hash.digest("hex"));
   const isSaved = fs.existsSync(file);
@@ -35,7 +37,7 @@ let cache;
 try {
   cache = loadCache();
 } catch {
-  // The sources are links, which a clone from Windows lacks. The program must still start, to report such a clone.
+  // The packages are read-only, or this is a clone from Windows, which lacks the links to the sources. It must start, to report that.
 }
 // tsx takes as long to start as the rest of a command, but it has a cache in the temporary folder.
 if (cache === undefined) require("tsx/cjs");
