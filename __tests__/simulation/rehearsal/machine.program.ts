@@ -27,10 +27,10 @@ test("a machine has the host's Node also if that needs libraries beside it, as c
   const script =
     `require(${JSON.stringify(path.join(__dirname, "support.ts"))}).bootTestMachine().then(async ({ machine, powerOff }) => {` +
     'console.log(JSON.stringify(await machine.run(["node", "--version"]))); await powerOff(); })';
-  const node = fromConda("node-24", "nodejs=24", "node");
+  const node = fromConda("node-26", "nodejs=26", "node");
   const { stdout } = spawnSync(node, ["--require", "tsx/cjs", "--eval", script], { encoding: "utf8" });
 
-  expect(JSON.parse(stdout)).toEqual({ code: 0, stdout: expect.stringMatching(/^v24\./), stderr: "" });
+  expect(JSON.parse(stdout)).toEqual({ code: 0, stdout: expect.stringMatching(/^v26\./), stderr: "" });
 });
 
 describe("Machine", () => {

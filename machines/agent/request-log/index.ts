@@ -8,7 +8,7 @@ import { LogLines } from "./lines";
 import { LogFiles } from "./system/log-files";
 import { readPipe } from "./system/pipe";
 
-/** The pause between two searches for old files, in seconds. */
+/** The pause between two searches for old files, and two attempts to open the pipe, in seconds. */
 const TIDY_SEC = 600;
 
 /** Starts the log, or deletes it if it is turned off. The result follows the replicas and their releases. */
@@ -17,7 +17,8 @@ export function keepRequestLog(router: Router): Follower & { stop(): void } {
   const folder = router.root + LOG_FOLDER;
   const { requestLog, requestLogDays: days = LOG_DAYS, requestLogMiB: mebibytes = LOG_MIB } = options;
   const [lines, files] = [new LogLines(), new LogFiles(folder, { days, mebibytes }, clock)];
-  let [lastProblem, stop] = ["", (): unknown => undefined];
+  let lastProblem = "";
+  let stop: (() => void) | undefined;
   let sources: Rows<string> | undefined;
 
   const report = (problem: string): void => {
@@ -32,23 +33,23 @@ export function keepRequestLog(router: Router): Follower & { stop(): void } {
       report((error as NodeJS.ErrnoException).code ?? (error as Error).message);
     }
   };
-  const tidy = (): void => {
-    guarded(() => files.tidy());
-    clock.after(TIDY_SEC, tidy);
-  };
   const take = (sent: string): void => {
     const complete = lines.of(sent);
     if (complete !== "") guarded(() => files.append(complete));
   };
-  const receive = (): void => guarded(() => (stop = readPipe(paths.logPipe, take, report)));
+  const maintain = (): void => {
+    guarded(() => files.tidy());
+    guarded(() => (stop ??= readPipe(paths.logPipe, take, report)));
+    clock.after(TIDY_SEC, maintain);
+  };
 
   if (requestLog === false) guarded(() => router.files.remove(folder));
-  else [tidy, receive].forEach((start) => start());
+  else maintain();
   return {
     async apply(tables) {
       const rows = tables.get(SOURCES);
       if (rows !== undefined && rows !== sources) lines.learn((sources = rows));
     },
-    stop: () => void stop(),
+    stop: () => stop?.(),
   };
 }

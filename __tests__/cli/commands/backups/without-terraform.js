@@ -33,6 +33,7 @@ const MODULES = {
   "cli/commands/accept-host-key/accept-host-key": { acceptChangedKeys: nothing },
   "cli/commands/recover/declared": {
     readTemplates: nothing,
+    refuseUnsetVariables: nothing,
     chooseHostCluster: () => ({ home: "home", users: [] }),
     declaredCluster: () => cluster,
   },
