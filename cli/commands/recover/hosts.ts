@@ -24,7 +24,7 @@ export async function surveyVolumes(
   cluster: DeployedCluster,
 ): Promise<{ contents: Map<string, Content>; hasBegun: boolean }> {
   const list = (file: string) => `[ ! -e ${file} ] || echo ${file}`;
-  const found = await onHosts(cluster, [list(MARK)], ({ folder }) => [
+  const found = await onHosts(cluster, [`[ ! -e ${MARK} ] || echo begun`], ({ folder }) => [
     ...[folder, `${folder}/filled`, `${folder}/data`].map(list),
     `[ ! -d ${folder}/data ] || find ${folder}/data/ -mindepth 1 -printf '${folder}/data/*\\n' -quit`,
   ]);
@@ -32,7 +32,7 @@ export async function surveyVolumes(
     name,
     CONTENTS.find(([sign]) => found.includes(folder + sign))?.[1] ?? "missing",
   ]);
-  return { contents: new Map(contents), hasBegun: found.includes(MARK) };
+  return { contents: new Map(contents), hasBegun: found.includes("begun") };
 }
 
 /** Afterwards no deploy, from whichever computer, can start a task on a lost volume. */
