@@ -6,8 +6,9 @@ import { bash } from "../lab-cluster";
 
 const SCRIPT = readFileSync(join(__dirname, "owners-docker.sh"), "utf8");
 
-/** Lines about what a node adds. The router of earlier releases also has rules for its ports on Docker's bridge. */
-const OURS = /weave|^-A INPUT .*-i docker0 .*--dport (53|678[34]) /i;
+/** Lines about what a node adds, with Weave's guard against unencrypted packets. The router of earlier releases also has rules for its ports on Docker's bridge. */
+const OURS =
+  /weave|^-A OUTPUT ! -p esp .* --mark 0x20000\/0x20000 |^-A INPUT .*-i docker0 .*--dport (53|678[34]) /i;
 
 /** Lines that a boot changes: times, and the rule that the owner has not saved. */
 const OF_BOOT = /^started |203\.0\.113\.0/;
