@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { writeHostsProject } from "../simulation/kept-project";
+import { ONE_SERVER, writeHostsProject } from "../simulation/kept-project";
 
 /** Everything that the user edits. */
 export interface Sources {
@@ -44,13 +44,7 @@ import { App, TerraformStack } from "cdktf";
 import { ComposeApplication, HostCluster } from "cdktf-mesos";
 
 const props = JSON.parse(readFileSync("${project}/props.json", "utf8"));
-const app = new App();
-const stack = new TerraformStack(app, "my-app");
-const server = { host: "192.0.2.11" };
-const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", masters: [server], agents: [server],
-  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
-});
+${ONE_SERVER}
 new ComposeApplication(stack, "Shop", { cluster, files: ["${project}/shop"], ...props });
 app.synth();
 `;

@@ -6,6 +6,15 @@ import { linkModules } from "./rehearsal/small-project";
 
 const REPOSITORY = join(__dirname, "../..");
 
+/** Lines of a program that declare `app`, `stack`, and a `cluster` of one server. It must import `App`, `TerraformStack` and `HostCluster`. */
+export const ONE_SERVER = `const app = new App();
+const stack = new TerraformStack(app, "my-app");
+const server = { host: "192.0.2.11" };
+const cluster = new HostCluster(stack, "Mesos", {
+  clusterName: "my-app", masters: [server], agents: [server],
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
+});`;
+
 /** Writes the project of `cdktf-mesos new --hosts` into a folder, with the packages of this repository. */
 export function writeHostsProject(folder: string): void {
   for (const part of ["common", "example", "hosts"])

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { writeHostsProject } from "../../../__tests__/simulation/kept-project";
+import { ONE_SERVER, writeHostsProject } from "../../../__tests__/simulation/kept-project";
 import { urlEnvironment } from "../../../client/terminal/cluster-url";
 import type { CommandRun } from "../../../simulation/project/command-run";
 import { openFront } from "../../../simulation/rehearsal/front";
@@ -20,13 +20,7 @@ export interface Cost {
 const PROGRAM = `import { App, TerraformStack } from "cdktf";
 import { HostCluster, MesosTask, TaskImage } from "cdktf-mesos";
 
-const app = new App();
-const stack = new TerraformStack(app, "my-app");
-const server = { host: "192.0.2.11" };
-const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", masters: [server], agents: [server],
-  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
-});
+${ONE_SERVER}
 const small = { cluster, cpus: 0.1, memoryMiB: 128 };
 new MesosTask(stack, "Web", {
   ...small, taskName: "web", image: TaskImage.fromFolder("./web"), workingDirectory: "/srv",

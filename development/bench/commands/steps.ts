@@ -1,6 +1,5 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
+import { freePort } from "../../../__tests__/support/free-port";
 import { medianOf } from "../median";
 import type { Cost, Site } from "./site";
 
@@ -91,11 +90,3 @@ export const STEPS: readonly Step[] = [
   deploy("`deploy`, a source file", DEPLOY, (site) => site.changeSource()),
   change("rollback web"),
 ];
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
-}

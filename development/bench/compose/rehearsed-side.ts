@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
+import { ONE_SERVER } from "../../../__tests__/simulation/kept-project";
 import type * as projects from "../../../simulation/project/simulated-project";
 import type * as rehearsals from "../../../simulation/rehearsal";
 import { openFront } from "../../../simulation/rehearsal/front";
@@ -17,13 +18,7 @@ const DEPLOY = "deploy --auto-approve";
 const program = (folder: string): string => `import { App, TerraformStack } from "cdktf";
 import { ComposeApplication, HostCluster } from "cdktf-mesos";
 
-const app = new App();
-const stack = new TerraformStack(app, "my-app");
-const server = { host: "192.0.2.11" };
-const cluster = new HostCluster(stack, "Mesos", {
-  clusterName: "my-app", masters: [server], agents: [server],
-  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
-});
+${ONE_SERVER}
 new ComposeApplication(stack, "Shop", {
   cluster, files: [${JSON.stringify(folder)}],
   services: { web: { routes: [{ port: ${PORT} }] }, store: { routes: [{ port: ${PORT}, path: "/store" }] } },
