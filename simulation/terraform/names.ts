@@ -1,10 +1,9 @@
 import type { Socket } from "node:net";
 import * as packet from "dns-packet";
+import { answerOverTcp, NXDOMAIN } from "../mesos/dns/dns-server";
 
 /** Names that AWS gives to public and private addresses. */
 const NAME_OF_ADDRESS = /^(?:ec2|ip)-(\d+)-(\d+)-(\d+)-(\d+)\./;
-
-const NXDOMAIN = 3;
 
 /** The address that is part of a name from AWS. */
 export function addressInName(name: string): string | undefined {
@@ -17,17 +16,7 @@ export function addressInName(name: string): string | undefined {
  * @param addressOf finds the address of any other name; undefined if there is none
  */
 export function answerForNames(socket: Socket, addressOf: (name: string) => string | undefined): void {
-  let received = Buffer.alloc(0);
-  socket.on("error", () => socket.destroy());
-  socket.on("data", (data: Buffer) => {
-    received = Buffer.concat([received, data]);
-    // each message follows two bytes with its length
-    while (received.length >= 2 && received.length >= 2 + received.readUInt16BE()) {
-      const end = 2 + received.readUInt16BE();
-      socket.write(packet.streamEncode(answerTo(packet.streamDecode(received.subarray(0, end)), addressOf)));
-      received = received.subarray(end);
-    }
-  });
+  answerOverTcp(socket, async (query) => packet.encode(answerTo(packet.decode(query), addressOf)));
 }
 
 function answerTo(
