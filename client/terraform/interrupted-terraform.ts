@@ -33,11 +33,15 @@ export function interruptOnAbort(child: ChildProcess, folder: string, signal: Ab
   child.once("close", () => signal.removeEventListener("abort", interrupt));
 }
 
-/** Becomes Terraform, with a relay behind each output. A relay that loses its reader discards the rest. */
+/**
+ * Becomes Terraform, with a relay behind each output. A relay that loses its reader discards the rest.
+ * With a single `exec`, Terraform would inherit further copies of both pipes, and any process that outlives it would hold them open.
+ */
 const RELAYED = `
 relay() { trap '' INT; cat 2>/dev/null || { "$@"; cat >/dev/null; }; }
 interrupt() { [[ $(cat ${STOPPING} 2>/dev/null) == "$$" ]] || { echo $$ >${STOPPING}; kill -INT -- -$$; }; }
-exec "$@" > >(relay interrupt) 2> >(relay true >&2)`;
+exec > >(relay interrupt) 2> >(relay true >&2)
+exec "$@"`;
 
 /**
  * Wraps a command line, so that Terraform stops in order if this process is killed.

@@ -58,7 +58,7 @@ export interface TaskInfo {
   readonly labels?: { readonly labels?: readonly { readonly key: string; readonly value?: string }[] };
   readonly discovery?: {
     readonly name?: string;
-    readonly ports?: { readonly ports?: readonly { readonly number: number }[] };
+    readonly ports?: { readonly ports?: readonly { readonly number: number; readonly protocol?: string }[] };
   };
 }
 

@@ -59,6 +59,8 @@ export async function runSession(
 ): Promise<Session> {
   const ssh = startSession(args, command, detached);
   const kill = () => void ssh.kill();
+  // The caller wants nothing more, so the end need not wait for late errors.
+  const abort = () => (kill(), void ssh.stderr.destroy());
   const [output, errors] = [new AfterGreeting(), new AfterGreeting()];
   let [stdout, stderr] = ["", ""];
   let broken: Error | undefined;
@@ -80,8 +82,8 @@ export async function runSession(
   source?.pipe(ssh.stdin, { end: !keepsInputOpen });
   source?.on("error", (error) => ((broken = error), kill()));
   if (!detached) running.add(ssh);
-  signal?.addEventListener("abort", kill);
-  if (signal?.aborted) kill();
+  signal?.addEventListener("abort", abort);
+  if (signal?.aborted) abort();
   onStart?.(ssh);
   try {
     await once(ssh, "close");
@@ -89,7 +91,7 @@ export async function runSession(
     throw new Error("there is no ssh on PATH; install an OpenSSH client where Terraform runs");
   } finally {
     running.delete(ssh);
-    signal?.removeEventListener("abort", kill);
+    signal?.removeEventListener("abort", abort);
     source?.destroy();
   }
   if (broken !== undefined) throw broken;

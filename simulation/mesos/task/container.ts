@@ -1,4 +1,5 @@
 import { startIn } from "../../../lib/contracts/container-spec";
+import { LABELS } from "../../../lib/contracts/definition-format";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../../lib/contracts/image-settings";
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
@@ -86,12 +87,19 @@ function imageSettings(task: TaskInfo, { manifest, isPlaceholder }: RunnableImag
 
 /** In place of an unknown image, a service only answers on its ports. A job succeeds, and a command of `run` fails; both say that nothing was run. */
 function placeholderCommand(task: TaskInfo): CommandInfo {
-  const { max_completion_time: limit, name, discovery, health_check: check } = task;
-  const declared = (discovery?.ports?.ports ?? []).map(({ number }) => number);
-  const ports = [...declared, check?.tcp?.port, check?.http?.port].flatMap((port) =>
-    port ? String(port) : [],
-  );
-  if (limit === undefined && name !== RUN_BY_HAND) return { shell: false, arguments: [...new Set(ports)] };
+  const { max_completion_time: limit, name } = task;
+  if (limit === undefined && name !== RUN_BY_HAND) return { shell: false, arguments: placeholderPorts(task) };
   const echo = `echo '${NOT_RUN} this image is simulated; to run its command, give the image by --image'`;
   return { shell: true, value: name === RUN_BY_HAND ? `${echo} >&2; exit 2` : echo };
+}
+
+/** A task with routes names its ports of UDP. A link may use UDP with any port of another task. */
+function placeholderPorts({ discovery, health_check: check, labels }: TaskInfo): string[] {
+  const declared = discovery?.ports?.ports ?? [];
+  const all = [...declared.map(({ number }) => number), check?.tcp?.port, check?.http?.port].filter(Boolean);
+  const isRouted = labels?.labels?.some(({ key }) => key === LABELS.routes);
+  const udp = isRouted
+    ? declared.filter(({ protocol }) => protocol === "udp").map(({ number }) => number)
+    : all;
+  return [...new Set([...all.map(String), ...udp.map((port) => `${port}/udp`)])];
 }

@@ -1,4 +1,4 @@
-/** Answers each request and datagram with a page that says that the image is simulated: node placeholder.js PORT… */
+/** Answers each request and datagram with a page that says that the image is simulated: node placeholder.js PORT[/udp]… */
 const dgram = require("node:dgram");
 const http = require("node:http");
 
@@ -6,13 +6,22 @@ const PAGE =
   `This is the task ${process.env.MESOS_EXECUTOR_ID}.\n` +
   "Its image is simulated: this page takes the place of your application.\n";
 
-for (const port of new Set(process.argv.slice(2))) {
-  http
-    .createServer((_request, response) => response.setHeader("content-type", "text/plain").end(PAGE))
-    .on("error", ({ message }) => console.error(message))
-    .listen(Number(port), process.env.STAND_IN_ADDRESS);
+function serveTcp(port) {
+  const server = http.createServer((_, response) =>
+    response.setHeader("content-type", "text/plain").end(PAGE),
+  );
+  return server.listen(port, process.env.STAND_IN_ADDRESS);
+}
+
+/** An agent cannot see the clients of UDP, so it waits for the whole drain time before it stops such a task. */
+function serveUdp(port) {
   const udp = dgram.createSocket("udp4", (_datagram, client) => udp.send(PAGE, client.port, client.address));
-  udp.on("error", ({ message }) => console.error(message)).bind(Number(port), process.env.STAND_IN_ADDRESS);
+  return udp.bind(port, process.env.STAND_IN_ADDRESS);
+}
+
+for (const word of process.argv.slice(2)) {
+  const serve = word.endsWith("/udp") ? serveUdp : serveTcp;
+  serve(parseInt(word)).on("error", ({ message }) => console.error(message));
 }
 // a service keeps running, also if it could open no port
 setInterval(() => undefined, 2 ** 30);
