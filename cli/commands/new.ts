@@ -26,13 +26,14 @@ that ssh would use. All hosts run tasks. The first is the master; of three or mo
 A deploy closes the hosts' other ports.
 
 Otherwise the cluster is the cheapest machine on AWS that fits, from a t3.small up, and its price is printed. On a terminal, you
-are asked for the options that you leave out. Elsewhere, main.ts gets placeholders.
+are asked for the options that you leave out. Elsewhere, main.ts gets placeholders. The size is an estimate, with 256 MiB for
+a service whose needs are unknown. If yours need more, first set mem_reservation in the Compose file.
 
 With --backup, secrets.auto.tfvars gets the backups' password: RESTIC_PASSWORD or RESTIC_PASSWORD_FILE, or else a new one. For
 your own server, it also gets the bucket's key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A cluster on AWS reaches
-Amazon S3 with an IAM role. Otherwise you add the key there.
+Amazon S3 with an IAM role. TF_VAR_backup_key_id and TF_VAR_backup_key override both. Otherwise you add the key there.
 
-The folder may be in your application's repository. You can rename it later.
+The folder may be in your application's repository. You can rename it later. If you move it, correct "files" in main.ts.
 
 The package cdktf-mesos is copied into vendor/, so every clone of the project can install it with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
