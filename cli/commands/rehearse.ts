@@ -14,7 +14,12 @@ real ones, except that systemd and Mesos are simulated. At the end everything is
 that is left.
 
 Your stacks need no changes: keys, ports and bastions in their connections are replaced. Terraform and the scripts it runs
-reach only the machines of the rehearsal, never your own computer or your hosts. Any other connection is refused by name.
+reach only the machines of the rehearsal, never your own computer or your hosts. Any other connection is refused by name,
+and so is the remote state of another project. For MesosCluster.fromProject, a copy of that project's cluster is deployed.
+
+Your environment variables are passed on, except for AWS credentials, SSH_AUTH_SOCK and Terraform's own settings. So
+"terraform init" downloads no modules from S3 or over SSH. An unset ephemeral variable gets a made-up value if its name ends
+in "password" or begins with "backup_". Several rehearsals can run at once.
 
 Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which may use the network. As root, or with
 the package uidmap, they also run, together with the images of the other tasks. Without a builder, or with --no-build, they
