@@ -7,6 +7,11 @@ const HELP = `
 It shows the recorded and the new fingerprint and how to check it, and asks. It
 does not log in to the machine, and changes only the record on this computer.
 
+With --address, name the machine as the program will: an EC2 instance by its
+id, a bastion as ADDRESS:PORT, and a host by its name, or else its address. Add
+_INSTANCEID for a host of your own with an instanceId, and for existing masters
+that share one.
+
 Examples:
   npx cdktf-mesos accept-host-key            # checks all machines
   npx cdktf-mesos accept-host-key agent-2
