@@ -17,7 +17,6 @@ import { withoutCli } from "./without-cli";
 const SOURCE = join(__dirname, "../..");
 const COMMAND = join(SOURCE, "tools/bin/sock-shop.js");
 const SHOP_PAGE = join(SOURCE, "docs/reference/sock-shop.md");
-const COMMANDS_PAGE = join(SOURCE, "docs/reference/commands.md");
 
 let directory: string;
 let project: RehearsedProject;
@@ -161,7 +160,7 @@ describe("the shop of a rehearsal", () => {
     expect(verdict).toMatch(
       /^sock-shop: at most 0 of \d+ requests may fail\nsock-shop: no order succeeded\n$/,
     );
-    expectInDocs(COMMANDS_PAGE, "health", "health --timeout 0", health.stdout);
+    expect(health.stdout).toMatch(/^7 of 8 services are healthy$/m);
   });
 
   it("serves Sock Shop's own load test, which runs as a task of the cluster", async () => {

@@ -11,12 +11,11 @@ import type { ReplicaStatus } from "../../client/cluster/replicas";
 import { freePort } from "../support/free-port";
 import { onTerminal } from "../support/on-terminal";
 import { describeTerraform } from "../support/terraform";
-import { expectInDocs } from "./transcript";
+import { plainTranscript } from "./transcript";
 import { withoutCli } from "./without-cli";
 
 const SOURCE = join(__dirname, "../..");
 const COMMAND = join(SOURCE, "tools/bin/sock-shop.js");
-const PAGE = join(SOURCE, "docs/reference/commands.md");
 const CLUSTER = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
 describeTerraform("the command sock-shop, on a cluster of three masters", () => {
@@ -103,7 +102,11 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
       const options = { cwd: project.project, env: { ...process.env, ...project.variables() } };
       return (await promisify(execFile)(...onTerminal(...command), options)).stdout.replaceAll("\r", "");
     };
-    expectInDocs(PAGE, "status", "status", await shown(100));
+    const table = plainTranscript(await shown(100));
+    expect(table.match(/^\S+-1 +running +healthy +agent-[12] +[\d.]+ +\d+ +[\w-]+:\S+$/gm)).toHaveLength(14);
+    expect(table.match(/^\S+-db +agent-[12] +\d+% of .+ never$/gm)).toHaveLength(4);
+    expect(table).toMatch(/^\* +front-end +\d+ +\d+ /m);
+    expect(table).toMatch(/^protected services: 14 of 14\n\n14 of 14 replicas are healthy$/m);
     expect(await shown(80)).not.toMatch(/.{81}/);
     const { code: jsonCode, stdout } = await sockShop("status", "--json");
     expect(jsonCode).toBe(0);

@@ -8,7 +8,7 @@ const page = (name: string) => readFileSync(join(REPOSITORY, "docs/reference", n
 it("commands.md lists every command in the group and the order of --help", () => {
   const tables = page("commands.md").matchAll(/^\| ([\w ]+) \| \|\n((?:\|.*\n)+)/gm);
   const listed = [...tables].flatMap(([, group, rows = ""]) =>
-    [...rows.matchAll(/^\| \[`([\w-]+)`\]/gm)].map(([, name]) => ({ group, name })),
+    [...rows.matchAll(/^\| \[?`([\w-]+)`/gm)].map(([, name]) => ({ group, name })),
   );
 
   expect(listed).toEqual(COMMANDS.map(({ group, name }) => ({ group, name })));

@@ -19,10 +19,15 @@ const PEM = "{ sudo cat /etc/cdktf-mesos/secrets/tls.pem 2>/dev/null || true; }"
 /** Shell command that prints the URL of a master's web UI, and the login for it. */
 const PAGES = `echo "$(sudo grep -q https ${LOGIN} && echo https || echo http)://$(${PRIVATE_ADDRESS}):5050" && sudo cat ${LOGIN}`;
 
+const HELP = `
+Set the proxy in your browser, and let the browser resolve names through it. If
+Mesos uses TLS, the proxy encrypts the connection, so the URL begins with http.
+${CLUSTER_HELP}`;
+
 export const command: Command = new Command("console")
   .description("Print the URL and the login of the Mesos web UI, and run a SOCKS proxy for your browser.")
   .option("--port <number>", "local port of the proxy", portNumber, 1080)
-  .addHelpText("after", CLUSTER_HELP)
+  .addHelpText("after", HELP)
   .action(async (options: { port: number }) => openConsole(await cluster(), options.port));
 
 /** Prints the URL of the Mesos web UI, and runs a SOCKS proxy through a master until Ctrl-C. */

@@ -5,7 +5,7 @@ import { COMMAND } from "../../client/terminal/print";
 
 const HELP = `
 --no-start installs the services and jobs that do not run, so that you can prepare them with the command run. It starts, restarts
-and removes none. The next deploy does the rest.
+and removes none. The next deploy does the rest: it starts them, adds their routes, and begins the schedules of jobs and backups.
 ${STACK_HELP}
 ${APPLY_HELP}
 

@@ -9,32 +9,37 @@ type Kind = "cluster" | "project";
 
 /** The groups of the help, in its order. A summary has at most 58 characters, so that it takes one line. */
 const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summary: string][]>> = {
-  "Get started": [
-    ["new", "project", "Create a project, for a Compose file or an example"],
+  Everyday: [
     ["deploy", "project", "Create or update the cluster and its services"],
-    ["status", "cluster", "Show services, volumes, routes, jobs and problems"],
-    ["open", "cluster", "Print the URLs of your application"],
-    ["diff", "project", "Show what a deploy would change"],
-    ["destroy", "project", "Remove everything that was deployed"],
-  ],
-  Services: [
     ["ps", "cluster", "List the replicas of services"],
     ["logs", "cluster", "Print the output of services"],
+    ["status", "cluster", "Show services, volumes, routes, jobs and problems"],
     ["exec", "cluster", "Run a command in a running container"],
     ["run", "cluster", "Run a command in a new container, or a job"],
     ["restart", "cluster", "Restart services, one replica at a time"],
     ["scale", "cluster", "Change the number of replicas of services"],
     ["stop", "cluster", "Stop services"],
     ["start", "cluster", "Start stopped services"],
-    ["kill", "cluster", "Send a signal to services"],
-    ["connect", "cluster", "Forward a local port to a service"],
-    ["traffic", "cluster", "Block addresses, or turn maintenance on for a service"],
+    ["cp", "cluster", "Copy files to or from a container or a volume"],
+    ["open", "cluster", "Print the URLs of your application"],
+  ],
+  Projects: [
+    ["new", "project", "Create a project, for a Compose file or an example"],
+    ["compose", "project", "Check whether a Compose file can run"],
+    ["rehearse", "project", "Deploy to simulated machines, without an account"],
+    ["diff", "project", "Show what a deploy would change"],
+    ["destroy", "project", "Remove everything that was deployed"],
+    ["upgrade", "project", "Install a newer cdktf-mesos, and deploy with it"],
+  ],
+  Services: [
+    ["rollback", "cluster", "Return to an earlier version of an image"],
     ["images", "cluster", "List the versions of your container images"],
     ["releases", "cluster", "List who has deployed or changed what, and when"],
-    ["rollback", "cluster", "Return to an earlier version of an image"],
+    ["connect", "cluster", "Forward a local port to a service"],
+    ["kill", "cluster", "Send a signal to services"],
+    ["traffic", "cluster", "Block addresses, or turn maintenance on for a service"],
   ],
   Data: [
-    ["cp", "cluster", "Copy files to or from a container or a volume"],
     ["volumes", "cluster", "List the data on the agents, and delete unused data"],
     ["backup", "cluster", "Back up volumes"],
     ["restore", "cluster", "Restore a volume from a backup"],
@@ -51,9 +56,8 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["silence", "cluster", "Pause the messages about alerts"],
     ["console", "cluster", "Open the Mesos web UI"],
   ],
-  "Machines and maintenance": [
+  Machines: [
     ["ssh", "cluster", "Open a shell on a machine"],
-    ["upgrade", "project", "Install a newer cdktf-mesos, and deploy with it"],
     ["renew", "cluster", "Bring machines up to date, one at a time"],
     ["replace", "cluster", "Replace a broken machine"],
     ["add-masters", "cluster", "Grow from one master to three"],
@@ -64,8 +68,6 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["image", "project", "Build an AMI for AWS, so that machines boot faster"],
   ],
   "Checks and tests": [
-    ["compose", "project", "Check whether a Compose file can run"],
-    ["rehearse", "project", "Deploy to simulated machines, without an account"],
     ["synth", "project", "Run your program, and write its stacks"],
     ["reach", "project", "Show who can connect to what"],
     ["draw", "project", "Draw the stacks as a diagram"],

@@ -27,6 +27,8 @@ The main process of each replica gets the signal. After SIGKILL, a service stays
 stopped until you start it. If another signal ends a replica, that counts as any
 other exit. It does not work for jobs, or on agents that AWS scales.
 
+While SIGKILL is being sent, the masters start no task, for at most 30 seconds.
+
 Examples:
   $ npx ${COMMAND} kill -s HUP proxy
   $ npx ${COMMAND} kill worker

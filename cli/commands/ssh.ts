@@ -6,7 +6,10 @@ import { explainFailedSsh } from "../../client/cluster/ssh/changed-host-key";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../client/cluster/ssh/ssh-args";
 import { WHERE_TO_RUN } from "../command-line/help";
 
-const HELP = `${WHERE_TO_RUN}
+const HELP = `
+On the leading master, sudo journalctl -u mesos-launcher shows the launcher's
+log, and sudo /opt/cdktf-mesos/launcher/bin/status prints all tasks as JSON.
+${WHERE_TO_RUN}
 
 Exit codes:
   0 to 254  that of the command or shell; also 2 if there is no such node

@@ -44,10 +44,12 @@ describe("cdktf-mesos", () => {
     expect([status, stderr]).toEqual([2, expect.stringContaining("rename that variable to CDKTF_MESOS_URL")]);
   });
 
-  test("lists new, deploy and status first, with one line for each command", () => {
+  test("lists the everyday commands first and new next, with one line for each command", () => {
     const { stdout: help } = run("cdktf-mesos", "--help");
+    const [everyday, projects] = help.split("\n\n").slice(2).map(commandsIn);
 
-    expect(commandsIn(help).slice(0, 3)).toEqual(["new", "deploy", "status"]);
+    expect(everyday).toEqual(expect.arrayContaining(["deploy", "ps", "logs", "status", "exec", "run"]));
+    expect(projects?.[0]).toBe("new");
     expect(help).not.toMatch(/shop|^ {3}|.{81}/im);
   });
 

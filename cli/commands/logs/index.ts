@@ -42,12 +42,17 @@ const DEFAULT_LINES = 10;
 
 const HELP = `
 Lines marked "unit" show how the launcher has tried to start a replica. On a
-terminal, they appear only for services that are not healthy.
+terminal, they appear only for services that are not healthy. Lines marked
+"failed update" come from a version that was rolled back.
 
 --since, --until, --timestamps and --tail=all read the output that agents keep,
 which includes replicas that have ended, and print each line with its time. They
 do not search agents that AWS scales; on those, run
 sudo journalctl --namespace=mesos-tasks.
+
+With taskLogDays, CloudWatch has the output too. Lines of over 65,000 characters
+are split there, and the last lines of a failed agent may be missing or doubled.
+On an agent, sudo journalctl -u mesos-cloudwatch shows why it cannot send them.
 
 A date is in your time zone unless it ends with one, such as Z.
 

@@ -28,7 +28,11 @@ const ALIVE_MS = 10_000;
 const HELP = `
 It deploys the volumes, pauses each task, copies its data through this
 computer, and deploys the services. If the copying fails, the task goes on as
-before. It refuses services with several replicas.
+before. It refuses services with several replicas. If it is interrupted, run it
+again before you deploy.
+
+It also copies a task's data from one volume into another, such as from
+image-volumes into a volume of its own.
 ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("move-data")

@@ -30,6 +30,10 @@ A time is like 14:05, 2026-12-21T14:05 or 2h (ago), in local time. A commit that
 ends in -dirty had uncommitted changes or untracked files. Each master keeps up
 to 1,000 releases, and all masters that answer are asked.
 
+The person is the first of CDKTF_MESOS_PERSON, GITHUB_ACTOR, GITLAB_USER_LOGIN,
+git's user.email, its user.name, and USER@HOST. The command line of run is not
+recorded, because it may have a password.
+
 --json prints an array with these fields for each release, where they apply:
   id, time         the time is in seconds since 1970
   action           deploy, rollback, or another command, such as restart

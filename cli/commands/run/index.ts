@@ -24,10 +24,18 @@ A service's command runs in a new container with its image, entrypoint,
 variables, secrets, files, volumes and links, and with your input and terminal.
 It gets none of the service's requests. Volumes that allow only one writer are
 read-only, unless the service is stopped or you add --write-volumes. If the
-entrypoint fails on them, skip it with --entrypoint "".
+entrypoint fails on them, skip it with --entrypoint "". Never use
+--write-volumes on the files of a running database. A stopped service cannot
+start until the command has ended.
+
+The container reserves only 32 MiB, so an agent that runs out of memory may end
+it first. It also ends if the leading master fails, or within a minute after
+your connection is lost. On agents that AWS scales, the command gets no input,
+terminal or --env, and must print text.
 
 To run a command before a service's first start, use deploy --no-start. A
-Compose service whose profile is not active is installed by run itself.
+Compose service whose profile is not active is installed by run itself, until
+the next deploy. It can pass files to other services through a named volume.
 
 A job runs as it was deployed, and goes on after Ctrl-C. With a command or an
 option, a job of a Compose file gets a container as a service does.

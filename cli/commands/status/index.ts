@@ -57,6 +57,11 @@ const WATCH_MS = 2_000;
 const WORDS = process.stdout.isTTY ? TERMINAL_WORDS : SCRIPT_WORDS;
 
 const JSON_HELP = `
+A replica is "other (running)" if it runs another version than the last deploy,
+and "unreachable" if its agent does not answer. A volume's "used" measures its
+whole file system; the command volumes shows the size of each. The machines that
+are checked are the masters, the first 20 agents, and all agents with volumes.
+
 If any service is protected, a line below the tables names those that are not.
 Each refused connection gets a line with its fix, within about a minute.
 
