@@ -10,10 +10,7 @@ const SHARED = SCENARIOS.map(({ name }) => name);
 
 /** The document's rows in their order, each with the events it tells of. */
 const TOLD: Readonly<Record<string, readonly string[]>> = {
-  "a task crashes, or exits with 0 without [`mayComplete`](#services-that-complete)": [
-    "task-killed",
-    "a task exits with 0",
-  ],
+  "a task crashes, or exits with 0 without `mayComplete`": ["task-killed", "a task exits with 0"],
   "its image cannot be pulled": [
     "the pull fails twice",
     "the pull of a shared layer fails",
@@ -25,7 +22,7 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
   "an agent's process restarts": ["agent-mesos-agent-killed"],
   "a deploy removes or replaces an agent": ["agent-drained"],
   "there is too little room": ["too little room and then enough"],
-  "masters or their [launchers](architecture.md) fail or restart": [
+  "masters or their launchers fail or restart": [
     "master-reboots",
     "launcher killed, and a task crashes meanwhile",
     "launcher killed while a task starts",
@@ -38,7 +35,7 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
     "all masters without power at once, and what happens to their tasks afterwards",
   ],
   "you tear down a task's framework": ["teardown by hand"],
-  "you [stop or restart](commands.md#stop-start-restart) a service": [
+  "you stop or restart a service": [
     "stopped, through the loss of the leader, and started",
     "stopped, and started by a deploy of the same, then of another version",
     "stopped while a bad update goes on, and started",
