@@ -121,6 +121,9 @@ export interface MonitoredTask {
   /**
    * Port at which each replica serves metrics in the format of Prometheus, at the path `/metrics`.
    *
+   * Prometheus needs no link to it. A task can count its own requests in a histogram `request_duration_seconds`, with the labels `route`
+   * and `status_code`.
+   *
    * @default - none: only the number of running replicas is watched
    */
   readonly metricsPort?: number;

@@ -17,6 +17,9 @@ export class ConstructPaths {
    * Gives a construct, and everything in it, the names in Terraform that it had at another path. Call it before you declare the
    * construct, and leave the call in your program. A plan that needs such a call prints it.
    *
+   * One call covers everything in a new wrapper: `keep(stack, "Platform", "")`. To replace a construct on purpose, remove it in one
+   * deploy and add its successor in the next.
+   *
    * @param scope the stack, or any construct in it
    * @param path the construct's path below the stack, such as `Platform/Mesos`
    * @param deployedPath its path at its first deploy, such as `Mesos`

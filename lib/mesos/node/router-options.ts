@@ -28,6 +28,8 @@ export interface RouterOptions {
    * Directory URL of the certificate authority, like `https://acme-staging-v02.api.letsencrypt.org/directory`. The masters must trust
    * its certificate. An order accepts its terms of service.
    *
+   * With lego 5, the authority must let an account change its key, as Let's Encrypt does.
+   *
    * @default - Let's Encrypt
    */
   readonly acmeServer?: string;
@@ -85,6 +87,9 @@ export interface RouterOptions {
   readonly requestLogDays?: number;
   /**
    * Size of the log on each agent in MiB, from 8 to 100,000. The oldest lines go first. A request takes about 250 bytes.
+   *
+   * The log is in `/var/lib/cdktf-mesos/router/requests`. It grows beyond 32 MiB only while 15% of the disk, or 4 GiB if that is less,
+   * stays free. An overloaded router drops lines.
    *
    * @default 500
    */

@@ -111,6 +111,9 @@ export class MesosTask extends Construct {
    * URL of the task's first route that is neither a wildcard nor a redirect, like `https://notes.example.com/api`: a Terraform value,
    * without a final slash. A route without a `host` has the address of the load balancer, or else of an agent.
    *
+   * That address is unknown on a cluster from `fromAttributes`, or if the load balancer is in a third stack. The route then needs a
+   * `host`.
+   *
    * @throws ValidationError if the task has no such route
    */
   public get url(): string {

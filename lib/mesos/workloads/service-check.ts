@@ -13,6 +13,13 @@ export interface ServiceCheckProps {
   /**
    * URL at which the machine that runs Terraform reaches the status of a master, usually through an SSH tunnel.
    *
+   * For the default, keep this tunnel to any master open while you plan:
+   *
+   * ```sh
+   * ssh -L 5052:127.0.0.1:5052 ubuntu@MASTER sudo systemd-socket-activate \
+   * --listen=127.0.0.1:5052 --accept --inetd /opt/cdktf-mesos/launcher/bin/tell-status
+   * ```
+   *
    * @default "http://127.0.0.1:5052/"
    */
   readonly address?: string;

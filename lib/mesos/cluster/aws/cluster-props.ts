@@ -66,6 +66,8 @@ export interface MesosClusterOptions extends LauncherOptions, NodeOptions {
    *
    * A live machine keeps its roles, so a deploy refuses a change. For a single master, `cdktf-mesos renew --accept` carries it out.
    *
+   * Before such a change, set `agentCount` and the `agent` of each volume explicitly and deploy, because their defaults depend on it.
+   *
    * @default false
    */
   readonly mastersRunTasks?: boolean;

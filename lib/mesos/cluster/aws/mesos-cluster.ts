@@ -98,6 +98,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * The synth reads that project's last synth, and each plan reads the current machines from its state. A plan fails if the cluster is not
    * deployed.
    *
+   * To switch from `fromAttributes` without restarting a task, keep the id, and pass any `protection` or `fixedAddresses` that differs
+   * from the cluster's. If the cluster was destroyed first, set `forget` to destroy this stack.
+   *
    * @param folder the folder with that project's cdktf.json, like `../infra`
    * @throws ValidationError if that project is not synthesized, or it is not clear which cluster is meant
    */

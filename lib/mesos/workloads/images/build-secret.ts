@@ -9,6 +9,8 @@ export type BuildSecretSource =
  *
  * Each synth copies it to a file in `cdktf.out` that only you can read. It may have 500 KiB. If it is missing, the synth warns, and only a
  * deploy that must build the image fails.
+ *
+ * A new value builds nothing. To run a step again with it, change a build argument that the Dockerfile declares before that step.
  */
 export class BuildSecret {
   /**

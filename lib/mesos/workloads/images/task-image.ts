@@ -41,6 +41,9 @@ export interface FolderImageOptions {
   /**
    * Values for the `ARG` lines of the Dockerfile. They must be known at synth. The image keeps them, so put secrets into `buildSecrets`.
    *
+   * The builder gets them in its environment. They go on its command line if they would affect it, like `PATH`, or if a shell cannot set
+   * them, like `UID`. All go there for a script that calls `sudo` or `ssh`, a Windows program, or podman before 3.1.
+   *
    * @default - none
    */
   readonly buildArgs?: Record<string, string>;

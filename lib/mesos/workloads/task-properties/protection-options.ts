@@ -2,7 +2,11 @@
 export enum Protection {
   /** It accepts every connection, and reaches all but protected tasks. */
   OFF = 0,
-  /** As `OFF`, but `status` and `events` show each connection that `ENFORCE` would drop. */
+  /**
+   * As `OFF`, but `status` and `events` show each connection that `ENFORCE` would drop.
+   *
+   * `status` lists at most 10 for each task, and can miss those of a job that ends within seconds.
+   */
   REPORT = 1,
   /**
    * It accepts connections only from tasks that link to it or share one of its `networks`, and from the cluster's machines: their routers,

@@ -30,6 +30,9 @@ export interface RouteRedirect {
  * A limit on the requests of each client. Further ones get the status 429, with `Retry-After`.
  *
  * Each router counts by itself, so a client whose requests reach three agents may send three times as many.
+ *
+ * A router remembers 100,000 clients for each limit. It estimates a sliding window, so a client may briefly exceed its number. Wrong
+ * passwords count, and requests that a limit refuses do not.
  */
 export interface RouteRateLimit {
   /** Number of requests that a client may send in each period, from 1 to 1,000,000. It may send all at once. */
@@ -132,6 +135,8 @@ export interface TaskRoute {
    *
    * The hashes are those of the program `htpasswd`: bcrypt up to cost 12, MD5, SHA-1, SHA-256 or SHA-512.
    *
+   * Other requests wait while a router hashes a wrong password, so keep bcrypt at the default cost of `htpasswd -B`.
+   *
    * @default - none
    */
   readonly htpasswd?: string;
@@ -139,6 +144,9 @@ export interface TaskRoute {
    * Headers that are set in each request, at most 30 with 3,000 bytes in all. An empty value removes the header.
    *
    * A Terraform value stays out of the state, as a `password` does.
+   *
+   * The routers remove `Forwarded` and `Proxy`. Only a trusted proxy may send `X-Original-URI`, or `X-Forwarded-` with `Ssl`, `Prefix`,
+   * `Server`, `Uri`, `Method` or `Tls-Client-Cert`. This property can set any of them.
    *
    * @default - only `X-Real-IP`, `X-Request-Id`, those that begin with `X-Forwarded-`, and with `taskPath` also `X-Original-URI`
    */
@@ -176,6 +184,9 @@ export interface TaskRoute {
   readonly responseTimeoutSec?: number;
   /**
    * Whether its requests go into the log that the command `requests` searches, if the cluster has one.
+   *
+   * The log cuts a path at `?` or `;`, and after 200 characters. It shows `*` for a part that has `=`, `:` or `@`, or that has at least
+   * 10 characters and does not consist of words and short numbers. A malformed request is logged before a route is chosen.
    *
    * @default true
    */
