@@ -51,7 +51,7 @@ export interface MesosTaskProps extends ContainerOptions {
    * Longest time that open requests of `routes` and connections of `publishedPorts` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
    *
    * The time begins once the agents have confirmed the change, for which the launcher waits up to 10 seconds. The replica stops as soon
-   * as its last client has finished. It waits for the whole time if a confirmation is missing, or if it listens on UDP or has
+   * as its last client has finished. It may wait the whole time if a confirmation is missing, or if it listens on UDP or has
    * `hostPorts`.
    *
    * @default 5
