@@ -28,7 +28,7 @@ const ROWS = new Map(
 
 const SETTINGS = Object.keys(SETTING_VARIABLES) as SettingName[];
 
-/** Types of resources whose permissions are in docs/reference/settings.md, and not in the guide. */
+/** Types of resources whose permissions are in docs/reference/aws-permissions.md, and not in the guide. */
 const OF_SETTINGS = /^aws_(?:autoscaling|cloudwatch|iam_role_policy|lb|route53|secretsmanager)/;
 
 describe("docs/reference/settings.md", () => {

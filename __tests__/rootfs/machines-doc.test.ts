@@ -83,8 +83,8 @@ describe("docs/reference/machines.md", () => {
     expect(told(role).filter((name) => !paths.some((path) => matches(path, name)))).toEqual([]);
   });
 
-  it("leaves the files of your own hosts to a page that has them all", () => {
-    const page = readFileSync(join(__dirname, "../../docs/reference/own-hosts.md"), "utf8");
+  it("names all further files of your own hosts", () => {
+    const page = /^Your own hosts also get .*/m.exec(DOC)?.[0] ?? "";
     const own = rootfsFiles(shipped("machine/rootfs/host")).map(({ path }) => path);
     const names = [...told("agent"), ...[...page.matchAll(/`(\/[^`]+)`/g)].map(([, name = ""]) => name)];
 

@@ -19,9 +19,7 @@ export function guideActions(): string[] {
 
 /** API actions that the manual names for the other settings. */
 export function settingsActions(): string[] {
-  const page = readFileSync(join(DOCS, "reference/settings.md"), "utf8");
-  const section = /\n## AWS permissions\n[^]*?(?=\n## |$)/.exec(page)?.[0] ?? "";
-  return actionsIn(section);
+  return actionsIn(readFileSync(join(DOCS, "reference/aws-permissions.md"), "utf8"));
 }
 
 /** API actions that a text names in backticks. */

@@ -18,7 +18,7 @@ const KINDS = ["RSA, PEM", "Ed25519, OpenSSH"];
 function documentedCommand(): string {
   const page = readFileSync(join(__dirname, "../../docs/operations.md"), "utf8");
   const [, command = ""] = /TF_VAR_mesos_cluster_secrets=\$\((\{ cat OLD_KEY_FILE; .+)\)$/m.exec(page) ?? [];
-  return command.replace(" OLD_KEY_FILE", "").replace("sock-shop", "demo");
+  return command.replace(" OLD_KEY_FILE", "").replace("CLUSTER", "demo");
 }
 
 describeTerraform("the text that passwords are derived from", () => {

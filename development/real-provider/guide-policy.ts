@@ -36,7 +36,7 @@ const UNSEEN = [
   "iam:UpdateRoleDescription",
 ];
 
-/** Only roles of some settings have policies. docs/reference/settings.md names the actions for them. */
+/** Only roles of some settings have policies. docs/reference/aws-permissions.md names the actions for them. */
 const OF_SETTINGS = /^iam:(?:Delete|Get|Put)RolePolicy$/;
 
 /** Actions that read, and families whose every member is needed. Written out, they would not fit into a user's inline policy. */

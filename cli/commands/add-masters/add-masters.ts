@@ -1,4 +1,10 @@
-/** The steps from one master to three. docs/reference/maintenance.md explains their order. */
+/**
+ * The steps from one master to three. They join one at a time, because two new ones would be a majority without any data: they could outvote
+ * the first in ZooKeeper, and agree on a second ring of addresses in Weave, which would split the network for good.
+ *
+ * The second gets a copy of the first one's registry. Mesos' operational guide deletes the registry instead, but then the leader would not
+ * know which agents to wait for, and their tasks could start twice.
+ */
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";

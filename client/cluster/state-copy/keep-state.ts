@@ -65,7 +65,7 @@ export function keepStateCall(
 export function renamedWarning(host: string, was: string, name: string): string {
   return (
     `${host} was set up for the cluster ${was}, so it keeps no copy of the state or the secret of ${name}. ` +
-    `If you have changed 'clusterName', see "A renamed cluster" in docs/reference/own-hosts.md`
+    `If you have changed 'clusterName', see "A renamed cluster" in docs/own-hosts.md`
   );
 }
 

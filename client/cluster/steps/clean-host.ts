@@ -38,9 +38,7 @@ export async function cleanHost({ access, root, clusters }: StepInputs["clean-ho
   if (failure !== undefined) progress(failure.message);
   if (status === FOREIGN) {
     if (clusters.includes("UNKNOWN"))
-      progress(
-        'If that was the name of this cluster, see "A renamed cluster" in docs/reference/own-hosts.md.',
-      );
+      progress('If that was the name of this cluster, see "A renamed cluster" in docs/own-hosts.md.');
     return progress("Its node is not part of this stack, so it stays as it is.");
   }
   if (status !== SSH_COULD_NOT_CONNECT)
