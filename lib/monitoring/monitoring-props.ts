@@ -8,6 +8,7 @@ import type { AlertOptions } from "./alert-options";
 export interface MonitoringOptions {
   /**
    * Where alerts are sent. This adds two replicas of Alertmanager and two more of Prometheus, so that messages survive the loss of any agent.
+   * A cluster with one agent gets only one Alertmanager.
    *
    * @default - alerts are only shown on the page
    */
