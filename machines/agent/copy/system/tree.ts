@@ -94,6 +94,9 @@ export class AgentTree extends Tree {
 
 /** This computer, which may have no /proc. The file system is asked about each folder, as it may take "A" for the link "a". */
 export class LocalTree extends Tree {
+  /** While the path of the top leads to this folder, the folders above it need no check. */
+  private readonly identity = identityOf(this.top);
+
   public within(folder: string): Tree {
     return new LocalTree(folder);
   }
@@ -103,11 +106,17 @@ export class LocalTree extends Tree {
   }
 
   protected inFolder<Result>(path: string, use: (folder: string) => Result): Result {
-    for (let folder = path; folder.length > this.top.length; folder = parentOf(folder))
+    const isUnmoved = this.identity !== undefined && identityOf(this.top) === this.identity;
+    for (let folder = path; folder.length > (isUnmoved ? this.top.length : 0); folder = parentOf(folder))
       if (!fs.lstatSync(raw(`/${folder}`)).isDirectory())
         throw Object.assign(new Error("not a directory"), { code: "ENOTDIR" });
     return use(`/${path}`);
   }
+}
+
+function identityOf(folder: string): string | undefined {
+  const stats = unlessMissing(() => fs.lstatSync(raw(`/${folder}`), { bigint: true }));
+  return stats?.isDirectory() ? `${stats.dev} ${stats.ino}` : undefined;
 }
 
 export function typeOf(stats: fs.Stats): Found {
