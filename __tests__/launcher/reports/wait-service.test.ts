@@ -10,7 +10,7 @@ import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from ".
 import { TestHost } from "../support/test-host";
 import { attempt, record, serveFiles, TASK } from "./support";
 
-const SECOND = "web-2-20260101000000";
+const [SECOND, THIRD] = ["web-2-20260101000000", "web-3-20260101000000"];
 
 let host: TestHost;
 
@@ -120,18 +120,20 @@ describe("wait-service", () => {
     expect(host.clock.now() - since).toBeCloseTo(seconds, 1);
   });
 
-  it.each<[string, number, number, boolean, () => unknown]>([
-    ["a replica that has long been healthy", 1, 100, true, () => undefined],
-    ["one that has only just passed its check", 2, 3, true, () => undefined],
-    ["an unhealthy one", 2, 100, false, () => undefined],
-    ["a healthy one, and a crash of the new one", 2, 100, true, () => record(host, SECOND, { failures: 1 })],
-  ])("after a scale beside %s, it watches for %d s", async (_, seconds, ageSec, healthy, meanwhile) => {
-    host.install(definitionOf(TASK, {}, { health_check: {} }));
-    runs(taskJson(TASK, { healthy, since: host.clock.now() - ageSec }));
-    await host.request("scale", { numbers: { web: 2 }, time: Math.ceil(host.clock.now()) });
-    await meanwhile();
+  it.each([
+    { beside: "two replicas that have long been healthy", seconds: 1 },
+    { beside: "a single one", seconds: 2, earlier: [TASK] },
+    { beside: "two that have only just passed their check", seconds: 2, ageSec: 3 },
+    { beside: "unhealthy ones", seconds: 2, healthy: false },
+    { beside: "healthy ones, and a crash of the new one", seconds: 2, failures: 1 },
+  ])("after a scale beside $beside, it watches for $seconds s", async (row) => {
+    const { seconds, earlier = [TASK, SECOND], ageSec = 100, healthy = true, failures = 0 } = row;
+    for (const id of earlier) host.install(definitionOf(id, {}, { health_check: {} }));
+    runs(...earlier.map((id) => taskJson(id, { healthy, since: host.clock.now() - ageSec })));
+    await host.request("scale", { numbers: { web: 3 }, time: Math.ceil(host.clock.now()) });
+    if (failures > 0) record(host, THIRD, { failures });
     const since = host.clock.now();
-    runs(...[TASK, SECOND].map((id) => taskJson(id, { healthy: true, since })));
+    runs(...[TASK, SECOND, THIRD].map((id) => taskJson(id, { healthy: true, since })));
 
     expect((await wait(60)).code).toBe(0);
     expect(host.clock.now() - since).toBeCloseTo(seconds, 1);

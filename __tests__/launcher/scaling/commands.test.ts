@@ -86,6 +86,15 @@ test("status and the routers follow the number, and a service with none stays li
   ]);
 });
 
+test("the request records its change, so a client that is interrupted cannot lose the record", async () => {
+  const host = cluster();
+  await host.request("scale", { numbers: { web: 2, api: 0 }, time: TIME, by: { id: "1", person: "me" } });
+
+  expect((await host.request("releases", {})).result?.releases).toMatchObject([
+    { action: "scale", person: "me", detail: "web=2 api=0" },
+  ]);
+});
+
 test("a change can be repeated, and an earlier one is refused", async () => {
   const host = cluster();
   const scale = (time: number, web: number) => host.failure("scale", { numbers: { web }, time });

@@ -10,7 +10,7 @@ import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { plural } from "../../../lib/contracts/plural";
 import { type Named, serviceName } from "../../../client/cluster/service-names";
 import { checkScale } from "./check";
-import { recordChange } from "../../../client/cluster/releases/record";
+import { newSignature } from "../../../client/cluster/releases/checkout";
 
 const EXAMPLES = `
 Examples:
@@ -54,9 +54,7 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
     else if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
   }
   if (dryRun) return;
-  const { missed } = await mastersOf(deployed).all("scale", { numbers, time });
-  const detail = changes.map(({ name, next }) => `${name}=${next}`).join(" ");
-  void recordChange(deployed, { action: "scale", names: Object.keys(numbers), detail });
+  const { missed } = await mastersOf(deployed).all("scale", { numbers, time, by: newSignature() });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;

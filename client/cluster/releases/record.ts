@@ -16,7 +16,7 @@ export interface ManualChange {
   readonly by?: Signature;
 }
 
-/** Records a manual change on all masters that answer. It never fails, because the change matters more than its record. The process waits for it, so callers need not. */
+/** Records a manual change on all masters that answer. It never fails, because the change matters more than its record. */
 export async function recordChange(
   cluster: DeployedCluster,
   { by = newSignature(), names = [], ...change }: ManualChange,

@@ -19,7 +19,7 @@ export interface ByHandRequests {
   /** Reports what keeps services from having these numbers of replicas. It changes nothing. */
   "check-scale": { params: { numbers: ReplicaNumbers }; result: ScaleCheck };
   /** Sets numbers of replicas, with the latest time from `check-scale`. It also starts a service that was stopped. */
-  scale: { params: { numbers: ReplicaNumbers; time: number }; result: undefined };
+  scale: { params: { numbers: ReplicaNumbers; time: number; by?: Signature }; result: undefined };
   /**
    * Gives a service or a job another version of its image, and leaves all else as declared. A service is updated replica by replica; one
    * that is stopped gets the image all the same. An image from a folder holds until a deploy installs the definition again, and a digest

@@ -13,6 +13,7 @@ import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
 import { readVolumeUse } from "../model/volume-use";
+import { recordChange } from "../releases/record";
 import { applyScale } from "./apply";
 import { choiceOf, deployedScale, withChoice } from "./choices";
 import { obstaclesOf, type Request } from "./obstacles";
@@ -59,7 +60,7 @@ export const checkScale: Handler<"check-scale"> = {
 };
 
 export const scaleServices: Handler<"scale"> = {
-  async run(context, { numbers, time }) {
+  async run(context, { numbers, time, by }) {
     const changes = checked(numbers);
     if (!Number.isInteger(time)) throw new Refusal("bad-request", "a scale needs the time from check-scale");
     await serveScales(context);
@@ -86,6 +87,8 @@ export const scaleServices: Handler<"scale"> = {
           markGrowth(context, service, await context.launcher.view(context.periods.VIEW_SEC, name));
       });
     }
+    const detail = changes.map(([name, replicas]) => `${name}=${replicas}`).join(" ");
+    if (by) await recordChange(context, { by, action: "scale", names: Object.keys(numbers), detail });
   },
 };
 

@@ -1,5 +1,5 @@
 /** Lets `wait-service` know that the tasks for which it waits are of a version that has proven itself. */
-import { isSteady, type Task, type View } from "../../../runtime/model/view";
+import { groupBy, isSteady, type Task, type View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { inUse, readService, type Service, type Wanted } from "../../model/declared";
 
@@ -23,13 +23,17 @@ export function markRestart(host: Host, service: Service, replica: string, befor
 }
 
 /**
- * More replicas count if all earlier ones have passed their check for a while.
+ * More replicas count if all earlier ones have passed their check for a while. A single one proves nothing about a second, which may fail
+ * on a lock.
  *
  * @param before the service before it got them
  */
 export function markGrowth(host: Host, before: Service, { tasks }: View): void {
   const steady = tasks.filter((task) => isSteady(task, host.clock.now(), host.periods.STABLE_SEC));
-  const isProven = inUse(before).wanted.every((one) => steady.some((task) => passes(task, one)));
+  const { wanted } = inUse(before);
+  const byReplica = groupBy(steady, ({ replica }) => replica);
+  const isProven =
+    wanted.length > 1 && wanted.every((one) => byReplica.get(one.replica)?.some((task) => passes(task, one)));
   mark(host, before, isProven ? inUse(readService(host, before.name)).wanted : []);
 }
 
