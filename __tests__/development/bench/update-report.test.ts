@@ -7,7 +7,7 @@ describe("the report on updates", () => {
   };
 
   it("compares each step of our deploy with that of cdktf", () => {
-    expect(updateTables(results).text?.split("\n").slice(2)).toEqual([
+    expect(updateTables(results).details?.split("\n").slice(2)).toEqual([
       "| a deploy without changes ends | 1.00 × | 0.30 × | 0.30 |",
       "| an update: the master has the new version | 1.00 × | 0.40 × | 0.40 |",
       "| its task runs | 1.10 × | 0.55 × | 0.50 |",

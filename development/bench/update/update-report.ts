@@ -19,14 +19,14 @@ const ROWS: Readonly<Record<keyof DeployTimes, string>> = {
 };
 
 /** Formats the results as Markdown. */
-export function updateTables({ ours, cdktf }: UpdateResults): Pick<Findings, "text"> {
+export function updateTables({ ours, cdktf }: UpdateResults): Pick<Findings, "details"> {
   const rows = (Object.keys(ROWS) as (keyof DeployTimes)[]).map((row) => [
     ROWS[row],
     ...[cdktf, ours].map((times) => ratio(times[row], cdktf.unchanged)),
     (ours[row] / cdktf[row]).toFixed(2),
   ]);
   return {
-    text: markdownTable(
+    details: markdownTable(
       ["time from the command until", "`cdktf deploy`", "`cdktf-mesos deploy`", "ours to cdktf's"],
       rows,
     ),
