@@ -18,8 +18,8 @@ import { COMMAND, print } from "../../client/terminal/print";
 import { tagOf } from "../../client/terraform/plan";
 
 const HELP = `
-Folder volumes are copied through ~/.cdktf-mesos/volumes/. Their services run
-afterwards, even if you had stopped them, unless the only master was replaced.
+Folder volumes are copied through ~/.cdktf-mesos/volumes/. Services that you
+had stopped stay stopped, unless you have to repeat an interrupted run.
 
 A master keeps its address, and its records of jobs and services. While the only
 master is replaced, all services are down. If that fails or you interrupt it,

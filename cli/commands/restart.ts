@@ -15,6 +15,7 @@ import { clusterHelp } from "../command-line/help";
 import type { Declarations } from "../deploy/summary/declarations";
 import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND, print, warn } from "../../client/terminal/print";
+import { exitAtEndSignals } from "../../client/terminal/interrupt";
 import { recordChange } from "../../client/cluster/releases/record";
 
 export const command: Command = new Command("restart")
@@ -48,6 +49,9 @@ async function restart(typed: readonly string[], { deps: withFollowers }: { deps
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
   mentionFiles(declarations, order);
   if (order.length > 0) void recordChange(deployed, { action: "restart", names: order });
+  exitAtEndSignals(
+    "interrupted; a replica that was being restarted starts again, and the rest stay as they are",
+  );
   let latest: readonly ReplicaStatus[] | undefined = all;
   for (const [index, next] of order.entries()) {
     if (!chosen.includes(next))

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { constants } from "node:os";
 import type { ChildProcess } from "node:child_process";
+import { progress } from "./print";
 
 /** Handling of Ctrl-C and SIGTERM during a rehearsal. */
 export interface Interrupt {
@@ -36,6 +37,14 @@ export function onEndSignals(listener: (exitCode: number) => void): () => void {
   const call = (signal: NodeJS.Signals) => listener(128 + constants.signals[signal]);
   for (const signal of signals) process.on(signal, call);
   return () => signals.forEach((signal) => process.off(signal, call));
+}
+
+/** Makes these signals end the process at once, with a last line for the user. */
+export function exitAtEndSignals(line: string): void {
+  onEndSignals((exitCode) => {
+    progress(line);
+    process.exit(exitCode);
+  });
 }
 
 /** Waits for a program. If a signal has ended it, the exit code is 128 plus the signal's number, as in shells. */

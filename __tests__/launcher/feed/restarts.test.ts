@@ -183,3 +183,10 @@ test.each([
 
   expect(history).toEqual(["serves", "503"]);
 });
+
+test("a stop ends with the last request, also if the launcher's process is the first to end the task", async () => {
+  await start();
+
+  expect(await secondsOf(() => ask("pause", { name: "web" }), 2, 0)).toBeLessThan(DRAIN_SEC);
+  expect(host.tornDown).toContain("old");
+});

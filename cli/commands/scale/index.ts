@@ -7,6 +7,7 @@ import { declaredReplicas } from "../../../client/cluster/replicas";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import { clusterHelp } from "../../command-line/help";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
+import { exitAtEndSignals } from "../../../client/terminal/interrupt";
 import { plural } from "../../../lib/contracts/plural";
 import { type Named, serviceName } from "../../../client/cluster/service-names";
 import { checkScale } from "./check";
@@ -55,6 +56,7 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
   }
   if (dryRun) return;
   const { missed } = await mastersOf(deployed).all("scale", { numbers, time, by: newSignature() });
+  exitAtEndSignals(`interrupted; the masters finish the change. To watch it, run: npx ${COMMAND} ps`);
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;

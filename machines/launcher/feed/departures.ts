@@ -53,8 +53,13 @@ export class Departures {
     const awaitsAddress = forAddress > 0 && !this.isDrained("network", task, forAddress, isLast);
     return {
       seconds: Math.max(awaitsRouters ? forRouters : 0, awaitsAddress ? forAddress : 0),
-      coversRouters: left?.completedAt !== undefined,
+      coversRouters: this.hasLeftRouters(framework),
     };
+  }
+
+  /** Whether all routers have confirmed that they no longer use a task. */
+  public hasLeftRouters(framework: string): boolean {
+    return this.topics.routes.left.get(framework)?.completedAt !== undefined;
   }
 
   /** Whether all agents of a topic have confirmed that the task gets no new connections, and the last open one has closed since. */

@@ -1,5 +1,12 @@
 /** Serves the feed that agents follow. They prefer the leader's launcher, which is the first to learn of a change. */
-import { type Answer, encode, type Question, secretOf, type Topic } from "../../runtime/feed/messages";
+import {
+  type Answer,
+  encode,
+  type Question,
+  secretOf,
+  type Topic,
+  type Wait,
+} from "../../runtime/feed/messages";
 import { REPLICAS } from "../../runtime/feed/route-tables";
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Agent, View } from "../../runtime/model/view";
@@ -70,16 +77,22 @@ export class Feed implements Part, FeedHandlers {
 
   public async answer(question: Question, caller: string): Promise<Answer | undefined> {
     if (question.role !== undefined) return { role: await this.issuer.answer(question.role, caller) };
-    const { leaving, staying = [], awaitsRouters } = question;
+    const { leaving = [], staying = [], awaitsRouters } = question;
     const { view } = this.launcher;
     if (this.role !== "leader") return undefined;
     if (awaitsRouters) return { confirmed: await this.confirmedRouters() };
     this.departures.cancel(staying);
     const known = new Map(view.tasks.map((task) => [task.framework, task]));
-    const tasks = (leaving ?? []).map((framework) => known.get(framework));
-    for (const task of tasks) if (task !== undefined) this.departures.begin(task);
-    const unknown = { seconds: 0, coversRouters: false };
-    return { waits: tasks.map((task) => (task === undefined ? unknown : this.departures.waitOf(task))) };
+    const { departures } = this;
+    for (const task of leaving.flatMap((framework) => known.get(framework) ?? [])) departures.begin(task);
+    const waitOf = (framework: string): Wait => {
+      const task = known.get(framework);
+      // This process may have ended the task since the last question.
+      return task
+        ? departures.waitOf(task)
+        : { seconds: 0, coversRouters: departures.hasLeftRouters(framework) };
+    };
+    return { waits: leaving.map(waitOf) };
   }
 
   /** One answer of the leader may get lost without sending all agents away. */
