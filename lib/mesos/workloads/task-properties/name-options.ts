@@ -24,7 +24,7 @@ export interface NameOptions {
    * The name that `hostname` prints in the container, at most 64 characters. Only the container itself resolves this name; add it to `aliases` for
    * others. It cannot be combined with `hostPorts`.
    *
-   * @default - the task's name, or the agent's with `hostPorts`
+   * @default - like `web-1`, but only the task's name for the first replica with `volumes`; the agent's name with `hostPorts`
    */
   readonly localHostName?: string;
   /**
