@@ -41,10 +41,10 @@ Exit codes:
   1  a step failed or was interrupted, something is left, or an argument is wrong
 
 Examples:
-  $ npx ${COMMAND} rehearse mesos sock-shop
-  $ npx ${COMMAND} rehearse --real-provider my-stack
-  $ npx ${COMMAND} rehearse --fault list
-  $ npx ${COMMAND} rehearse --fault image-missing --json >report.json`;
+  $ npx ${COMMAND} rehearse
+  $ npx ${COMMAND} rehearse --keep
+  $ npx ${COMMAND} rehearse --image app.tar --json >report.json
+  $ npx ${COMMAND} rehearse --real-provider my-stack`;
 
 interface Options {
   readonly project: string;

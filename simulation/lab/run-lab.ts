@@ -60,7 +60,7 @@ export interface LabOptions {
   /**
    * Archives with images of containers, which machines find in their registries.
    *
-   * @default - only simulated images run
+   * @default - none; images that are built from folders run too
    */
   readonly images?: readonly string[];
   /**
