@@ -15,7 +15,7 @@ import { newSignature } from "../../client/cluster/releases/checkout";
 export const command: Command = new Command("stop")
   .description(
     "Stop services. Each stays stopped, even if a master reboots, until you start it, " +
-      "a deploy changes it, or you run deploy --repair.",
+      "a deploy changes it, or you run deploy --repair. A Compose service stops before those that it depends on.",
   )
   .argument("[service...]", "or applications")
   .addOption(new Option("--all", "stop all services").conflicts("remove"))

@@ -52,7 +52,7 @@ During maintenance, visitors get 503 and the route's unavailablePage, while the
 service keeps running. Behind a trusted proxy, the visitor's address counts.
 Setting a block or maintenance again replaces its time and its --allow list.
 Maintenance belongs to the service's name, so set it again after a rename. Both
-are lost with the last master, or when you remove the cluster's last service.
+are gone when you lose all masters, or remove the cluster's last service.
 
 --json prints an array with these fields for each one that holds:
   kind, target     block and a network, or maintenance and a service

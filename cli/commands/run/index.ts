@@ -26,7 +26,8 @@ It gets none of the service's requests. Volumes that allow only one writer are
 read-only, unless the service is stopped or you add --write-volumes. If the
 entrypoint fails on them, skip it with --entrypoint "". Never use
 --write-volumes on the files of a running database. A stopped service cannot
-start until the command has ended.
+start until the command has ended. A folder that only the image declares as
+VOLUME starts with the image's content, and not with a replica's data.
 
 The container reserves only 32 MiB, so an agent that runs out of memory may end
 it first. It also ends if the leading master fails, or within a minute after
