@@ -17,7 +17,7 @@ export interface WeaveNetworkProps {
   /**
    * Maximum packet size (MTU) of the overlay network, in bytes.
    *
-   * The default fits the 9001-byte frames of a VPC. Traffic between regions needs 1376.
+   * The default fits the 9001-byte frames of a VPC. Set it to 1376 for a `HostCluster`, and for traffic between regions.
    *
    * @default 8916
    * @see https://github.com/weaveworks/weave/blob/master/site/tasks/manage/fastdp.md
