@@ -15,8 +15,8 @@ const LIMITS = [
   { files: /\.(program|search)\.ts$/, minutes: 5 },
   // Drills set their own time limits.
   { files: /^__tests__\/drills\//, minutes: 15, atOnce: 8 },
-  { files: /^__tests__\/(starts|tools\/simulation\/lab\/programs)\//, minutes: 5 },
-  { files: /^__tests__\/tools\/simulation\/lab\//, minutes: 15 },
+  { files: /^__tests__\/(starts|simulation\/lab\/programs)\//, minutes: 5 },
+  { files: /^__tests__\/simulation\/lab\//, minutes: 15 },
   { files: /^__tests__\/faults\//, minutes: 20, atOnce: 3 },
   { files: REAL_PROVIDER, minutes: 25 },
 ];

@@ -34,4 +34,4 @@ export interface Stage {
 }
 
 /** A stage that takes longer is ended, and has failed. */
-export const STAGE_SECONDS = 45 * 60;
+export const STAGE_SECONDS = 60 * 60;

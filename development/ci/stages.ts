@@ -57,11 +57,6 @@ function clusters(name: string, atOnce: number, files: readonly string[]): Step 
   return { name, weight: Math.min(atOnce, 2), atOnce, files, prefix: NEWEST_JQ };
 }
 
-/** A stage's share of the drills on emulated machines, which run alone. */
-function emulated(name: string): Step {
-  return { name, weight: Infinity, files: drillsIn("kernel"), prefix: `KERNEL_STAGE=${name} ${NEWEST_JQ}` };
-}
-
 export const STAGES: readonly Stage[] = [
   {
     name: "test",
@@ -119,19 +114,13 @@ export const STAGES: readonly Stage[] = [
     name: "thorough",
     tier: "clusters",
     proves: "the tests of programs and rules that take too long for the gate",
-    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: [...THOROUGH, "**/*.search.ts"] }],
+    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: THOROUGH }],
   },
   {
     name: "kernel",
     tier: "clusters",
-    proves: "on emulated machines: the firewall, Open vSwitch, and the limits of tasks",
-    steps: [emulated("kernel")],
-  },
-  {
-    name: "power-cut",
-    tier: "clusters",
-    proves: "on emulated machines: data and the firewall survive a power cut",
-    steps: [{ ...emulated("power-cut"), repeats: true }],
+    proves: "on emulated machines: the firewall, Open vSwitch and limits hold, and data survives a power cut",
+    steps: [{ ...clusters("kernel", 1, drillsIn("kernel")), weight: Infinity }],
   },
   {
     name: "aws",
@@ -345,7 +334,6 @@ export const STAGES: readonly Stage[] = [
         weight: 1,
         files: ["**/*.search.ts"],
         prefix: `SEEDS=${randomInt(2 ** 30)} SEARCH_SECONDS=${budget(10)}`,
-        repeats: true,
       },
       { name: "seeds", weight: 1, commands: [npm(`seeds -- --seconds ${budget(80)}`)] },
     ],

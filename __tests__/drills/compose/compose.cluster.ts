@@ -54,8 +54,11 @@ describeCluster(
       { lasting: true },
     );
     drill("compose-removed", "a database is removed, and added again", removeAndAdd);
-    drill("compose-reboot", "the agent with the data reboots", (stack) =>
-      reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
+    drill(
+      "compose-reboot",
+      "the agent with the data reboots",
+      (stack) => reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
+      { playedElsewhere: "applications-rebooted" },
     );
   },
 );

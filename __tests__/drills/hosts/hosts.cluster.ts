@@ -67,7 +67,7 @@ describeCluster(
     drill("volume-written", "a task writes to its volume", rememberLines);
     const shared = DRILLS.filter((one) => !ONLY_ON_AWS.includes(one)).map((one) => ({
       ...one,
-      playedElsewhere: !IN_GATE.includes(one.name),
+      playedElsewhere: one.playedElsewhere || !IN_GATE.includes(one.name),
     }));
     const hang = { ...VOLUME_AGENT_HANGS, playedElsewhere: "disks-agent-hangs" };
     drill.each([VOLUME_RESTART, hang, ...shared].map(onItsCluster));

@@ -18,12 +18,6 @@ import {
 import { checkBridges, checkFastPath, checkHostPort, checkIsolation, checkVxlanPort } from "./network-checks";
 import { removeBehindAgent, restartDatabase } from "./task-checks";
 
-/**
- * Emulated, the drills take too long for one stage, so the stages `kernel` and `power-cut` share them. Both leave out `latest` and
- * `agent-reboots`, which the parts `containers` and `recovery` play in their stages. Outside a stage, this is undefined and all drills run.
- */
-const STAGE = process.env.KERNEL_STAGE;
-
 /** After each fault, the database must have all its rows. */
 const fault = (name: string) => DRILLS.filter((drill) => drill.name === name).map(onItsCluster);
 
@@ -60,40 +54,34 @@ describeCluster(
     destroy: { title: "a destroy leaves the hosts as they were", play: (stack) => stack.destroy() },
   },
   (drill) => {
-    if (STAGE !== "power-cut") {
-      drill("fast-path", "packets between the machines pass Open vSwitch", checkFastPath);
-      drill("bridges", "udev leaves the address of Weave's bridge alone", checkBridges);
-      drill("vxlan-port", "the port of the fast data path takes only IPsec", checkVxlanPort);
-      drill("host-port", "a master reaches a task with `hostPorts`", checkHostPort);
-      drill("links", "tasks find each other by name, and reach only their links", checkIsolation);
-      drill("process-limit", "the number of a task's processes is limited", checkProcesses);
-      drill("memory-limit", "a task cannot exceed its memory, also with swap", checkMemory);
-      drill("visible-limit", "a task sees its `memoryLimitMiB` in its control group", checkVisibleLimit);
-      drill("system-memory", "tasks cannot take the memory of the system and our units", checkSystemMemory);
-      drill("task-usage", "the agent reports the processor time and memory of a task", checkUsage);
-      drill.each([onItsCluster(KILLED_AGENT), ...fault("weave-restarts")]);
-    }
-    if (STAGE === undefined) {
-      drill("latest", "a task with the tag `latest` restarts without its registry", restartDatabase);
-      drill.each(fault("agent-reboots"));
-    }
-    if (STAGE !== "kernel") {
-      drill.each(fault("all-lose-power"));
-      drill(
-        "network-restored",
-        "after the power cut, bridges, firewall and links are as before",
-        async (stack) => {
-          for (const check of [checkBridges, checkVxlanPort, checkIsolation]) await check(stack);
-        },
-        { after: ["all-lose-power"] },
-      );
-    }
-    if (STAGE !== "power-cut")
-      drill(
-        "late-agent",
-        "a removed service does not return with an agent that has missed its removal",
-        removeBehindAgent,
-        { lasting: true },
-      );
+    drill("fast-path", "packets between the machines pass Open vSwitch", checkFastPath);
+    drill("bridges", "udev leaves the address of Weave's bridge alone", checkBridges);
+    drill("vxlan-port", "the port of the fast data path takes only IPsec", checkVxlanPort);
+    drill("host-port", "a master reaches a task with `hostPorts`", checkHostPort);
+    drill("links", "tasks find each other by name, and reach only their links", checkIsolation);
+    drill("process-limit", "the number of a task's processes is limited", checkProcesses);
+    drill("memory-limit", "a task cannot exceed its memory, also with swap", checkMemory);
+    drill("visible-limit", "a task sees its `memoryLimitMiB` in its control group", checkVisibleLimit);
+    drill("system-memory", "tasks cannot take the memory of the system and our units", checkSystemMemory);
+    drill("task-usage", "the agent reports the processor time and memory of a task", checkUsage);
+    drill.each([onItsCluster(KILLED_AGENT), ...fault("weave-restarts")]);
+    drill("latest", "a task with the tag `latest` restarts without its registry", restartDatabase, {
+      playedElsewhere: "container-latest",
+    });
+    drill.each([...fault("agent-reboots"), ...fault("all-lose-power")]);
+    drill(
+      "network-restored",
+      "after the power cut, bridges, firewall and links are as before",
+      async (stack) => {
+        for (const check of [checkBridges, checkVxlanPort, checkIsolation]) await check(stack);
+      },
+      { after: ["all-lose-power"] },
+    );
+    drill(
+      "late-agent",
+      "a removed service does not return with an agent that has missed its removal",
+      removeBehindAgent,
+      { lasting: true },
+    );
   },
 );

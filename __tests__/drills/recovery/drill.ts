@@ -2,7 +2,10 @@ import type { Drill } from "../harness";
 import type { LabCluster } from "../lab-cluster";
 
 /** Options of a recovery. */
-interface RecoveryOptions extends Pick<Drill<LabCluster>, "masters" | "after" | "lasting"> {
+interface RecoveryOptions extends Pick<
+  Drill<LabCluster>,
+  "masters" | "after" | "lasting" | "playedElsewhere"
+> {
   /**
    * Whether every task must go on meanwhile, instead of starting again.
    *

@@ -43,6 +43,7 @@ export const OF_ANY: readonly Drill<LabCluster>[] = [
       `${role}-${unit}-killed`,
       `the process of ${unit} is killed on ${role === "agent" ? "an agent" : "a master"}`,
       async (cluster) => killProcess(cluster[`${role}s`][0] as LabMachine, unit),
+      { playedElsewhere: "processes-killed" },
     ),
   ),
   recovery(
@@ -61,9 +62,17 @@ export const OF_ANY: readonly Drill<LabCluster>[] = [
   recovery("agent-loses-power", "an agent loses power and boots again", async ({ agents: [agent] }) =>
     losePower([agent as LabMachine]),
   ),
-  recovery("agent-reboots", "an agent reboots", async ({ agents: [agent] }) => reboot([agent as LabMachine])),
-  recovery("master-loses-power", "a master loses power and boots again", async ({ masters: [master] }) =>
-    losePower([master as LabMachine]),
+  recovery(
+    "agent-reboots",
+    "an agent reboots",
+    async ({ agents: [agent] }) => reboot([agent as LabMachine]),
+    { playedElsewhere: "container-reboot" },
+  ),
+  recovery(
+    "master-loses-power",
+    "a master loses power and boots again",
+    async ({ masters: [master] }) => losePower([master as LabMachine]),
+    { playedElsewhere: "leader-loses-power" },
   ),
   recovery("all-lose-power", "all machines lose power at once and boot again", ({ all }) => losePower(all)),
   recovery("all-reboot", "all machines reboot at once", ({ all }) => reboot(all)),

@@ -8,6 +8,9 @@ import { describeCluster, lab, type RunOptions } from "../harness";
 import { session } from "../harness/session";
 import { onItsCluster } from "./drill";
 
+/** The gate plays these on hosts, and neither AWS nor further masters change them. */
+const IN_GATE = ["kept-logs", "launcher-killed", "task-killed"];
+
 describeCluster(
   {
     name: "recovery",
@@ -24,7 +27,10 @@ describeCluster(
     recover: ({ cluster }) => cluster.untilHealthy(),
     destroy: { title: "both stacks are destroyed", play: (shop) => shop.destroy() },
   },
-  (drill) => drill.each(DRILLS.map(onItsCluster)),
+  (drill) =>
+    drill.each(
+      DRILLS.map((one) => onItsCluster(IN_GATE.includes(one.name) ? { ...one, playedElsewhere: true } : one)),
+    ),
 );
 
 /** A kept cluster has the whole shop. Otherwise a few services run on every agent, so that each fault hits tasks. */

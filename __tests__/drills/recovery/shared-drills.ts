@@ -10,8 +10,12 @@ import { follower, killLauncher, killProcess, killTask, reboot } from "./recover
 
 /** The scenarios that rehearsals play too, as drills. */
 export const SHARED_DRILLS: readonly Drill<LabCluster>[] = SCENARIOS.map(
-  ({ name, title, play, masters: [masters], tasksGoOn }) =>
-    recovery(name, title, (cluster) => play(testbed(cluster)), { masters, tasksGoOn }),
+  ({ name, title, play, masters: [masters], tasksGoOn, provenIn }) =>
+    recovery(name, title, (cluster) => play(testbed(cluster)), {
+      masters,
+      tasksGoOn,
+      playedElsewhere: provenIn === "rehearsal",
+    }),
 );
 
 function testbed(cluster: LabCluster): Testbed<LabMachine> {

@@ -1,11 +1,12 @@
 import type { Scenario, Testbed } from "./scenario";
 
-/** The scenarios that both the drills and the tests in `__tests__/drills/stay-up` play. */
+/** The scenarios that both the lab and the rehearsals in `__tests__/drills/stay-up` can play. */
 export const SCENARIOS: readonly Scenario[] = [
   {
     name: "launcher-killed",
     title: "the launcher is killed, and no task restarts",
     masters: [1],
+    provenIn: "lab",
     tasksGoOn: true,
     play: (cluster) => cluster.killLauncher(),
   },
@@ -13,12 +14,14 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "task-killed",
     title: "the process of a task is killed",
     masters: [1],
+    provenIn: "lab",
     play: (cluster) => cluster.crashTask(),
   },
   {
     name: "master-mesos-master-killed",
     title: "the process of mesos-master is killed on a master",
     masters: [1],
+    provenIn: "lab",
     tasksGoOn: true,
     play: async (cluster) => cluster.killMesos(await cluster.master(), "master"),
   },
@@ -26,6 +29,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "agent-mesos-agent-killed",
     title: "the process of mesos-agent is killed on an agent",
     masters: [1],
+    provenIn: "lab",
     tasksGoOn: true,
     play: async (cluster) => cluster.killMesos(await cluster.agent(), "agent"),
   },
@@ -33,6 +37,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "master-reboots",
     title: "the leading master reboots",
     masters: [1, 3],
+    provenIn: "lab",
     tasksGoOn: true,
     play: async (cluster) => cluster.reboot(await cluster.leader()),
   },
@@ -40,12 +45,14 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "agent-drained",
     title: "an agent is drained, and Mesos removes it once it is empty",
     masters: [1],
+    provenIn: "lab",
     play: async (cluster) => cluster.drain(await cluster.agent()),
   },
   {
     name: "leader-killed",
     title: "the process of the leading Mesos master is killed",
     masters: [3],
+    provenIn: "lab",
     tasksGoOn: true,
     play: async (cluster) => cluster.killMesos(await cluster.leader(), "master"),
   },
@@ -53,6 +60,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "leader-loses-power",
     title: "the leading master loses power; another takes over and all services are up; then it boots again",
     masters: [3],
+    provenIn: "lab",
     tasksGoOn: true,
     play: async (cluster) => {
       const master = await cluster.leader();
@@ -65,12 +73,14 @@ export const SCENARIOS: readonly Scenario[] = [
     name: "leader-stays-off",
     title: "the leading master loses power, and a task that crashes before it is back is replaced",
     masters: [3],
+    provenIn: "rehearsal",
     play: async (cluster) => crashWithout(cluster, await cluster.leader()),
   },
   {
     name: "follower-loses-power",
     title: "a master that does not lead loses power, and a task that crashes before it is back is replaced",
     masters: [3],
+    provenIn: "rehearsal",
     play: async (cluster) => crashWithout(cluster, await cluster.follower()),
   },
   {
@@ -78,6 +88,7 @@ export const SCENARIOS: readonly Scenario[] = [
     title:
       "the leading master loses power and misses an update of a service; when it is back, it leaves the new version alone",
     masters: [3],
+    provenIn: "rehearsal",
     play: async (cluster) => missUpdate(cluster, await cluster.leader()),
   },
   {
@@ -85,6 +96,7 @@ export const SCENARIOS: readonly Scenario[] = [
     title:
       "a master that does not lead misses an update of a service; when it is back, it leaves the new version alone",
     masters: [3],
+    provenIn: "rehearsal",
     play: async (cluster) => missUpdate(cluster, await cluster.follower()),
   },
 ];

@@ -33,6 +33,8 @@ export interface Scenario {
   readonly title: string;
   /** The numbers of masters with which it is rehearsed. The lab needs at least the first. */
   readonly masters: readonly [number, ...number[]];
+  /** Where a stage plays it: a rehearsal shows the launcher's rules, and only the lab has real units, reboots and ZooKeeper. */
+  readonly provenIn: "rehearsal" | "lab";
   /** Whether no task may restart until the cluster has recovered. */
   readonly tasksGoOn?: true;
   readonly play: <M>(cluster: Testbed<M>) => Promise<void>;

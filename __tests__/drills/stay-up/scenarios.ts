@@ -13,6 +13,7 @@ export function scenariosFor(count: number): Drill<StayUpCluster>[] {
     name: scenario.name,
     title: scenario.title,
     masters: scenario.masters[0],
+    playedElsewhere: scenario.provenIn === "lab",
     play: (cluster) => rehearse(scenario, cluster),
   }));
 }
