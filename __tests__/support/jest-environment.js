@@ -22,6 +22,9 @@ const LIMITS = [
 ];
 const REHEARSAL_MINUTES = 40;
 
+/** For `remember-results.ts`. It outlives each file's sandbox, so it must hold only texts and buffers. */
+const workerMemory = new Map();
+
 function isOffline() {
   return "REAL_PROVIDER" in process.env && Object.keys(networkInterfaces()).every((name) => name === "lo");
 }
@@ -36,6 +39,7 @@ module.exports = class LimitingEnvironment extends TestEnvironment {
         `the real AWS provider must have no network; run: development/real-provider/bin/offline npx jest ${file}`,
       );
     super(...args);
+    Object.assign(this.global, { workerMemory });
     const { minutes = REHEARSAL_MINUTES, atOnce = 5 } = LIMITS.find(({ files }) => files.test(file)) ?? {};
     this.limits = {
       testTimeout: globalConfig.testTimeout ?? minutes * 60_000,

@@ -10,6 +10,11 @@ const { default: Runtime } = require("jest-runtime");
  */
 const SHARED = /^(?:cdktf|constructs|typescript|@cdktf\/provider-[a-z]+)(?:\/|$)/;
 
+/** It hashes all sources of the machines' programs to find their bundles. No test changes those. */
+const BUNDLER = require.resolve("../../machines/bundle.js");
+/** @type {string | undefined} */
+let builtFolder;
+
 // first, because its modules import each other in circles
 require("cdktf");
 // cdktf notes for every value where it was created, and Jest looks up each line of that in source maps: more than half the time
@@ -64,6 +69,7 @@ module.exports = class SharingRuntime extends Runtime {
    * @type {Runtime["requireModule"]}
    */
   requireModule(from, name, ...rest) {
+    if (name === BUNDLER) return { builtFolder: () => (builtFolder ??= require(BUNDLER).builtFolder()) };
     return name !== undefined && SHARED.test(name) ? require(name) : super.requireModule(from, name, ...rest);
   }
 };
