@@ -15,12 +15,15 @@ const LIMITS = [
   { files: /\.(program|search)\.ts$/, minutes: 5 },
   // Drills set their own time limits.
   { files: /^__tests__\/drills\//, minutes: 15, atOnce: 8 },
-  { files: /^__tests__\/(starts|tools\/simulation\/lab\/programs)\//, minutes: 5 },
-  { files: /^__tests__\/tools\/simulation\/lab\//, minutes: 15 },
+  { files: /^__tests__\/(starts|simulation\/lab\/programs)\//, minutes: 5 },
+  { files: /^__tests__\/simulation\/lab\//, minutes: 15 },
   { files: /^__tests__\/faults\//, minutes: 20, atOnce: 3 },
   { files: REAL_PROVIDER, minutes: 25 },
 ];
 const REHEARSAL_MINUTES = 40;
+
+/** For `remember-results.ts`. It outlives each file's sandbox, so it must hold only texts and buffers. */
+const workerMemory = new Map();
 
 function isOffline() {
   return "REAL_PROVIDER" in process.env && Object.keys(networkInterfaces()).every((name) => name === "lo");
@@ -36,6 +39,7 @@ module.exports = class LimitingEnvironment extends TestEnvironment {
         `the real AWS provider must have no network; run: development/real-provider/bin/offline npx jest ${file}`,
       );
     super(...args);
+    Object.assign(this.global, { workerMemory });
     const { minutes = REHEARSAL_MINUTES, atOnce = 5 } = LIMITS.find(({ files }) => files.test(file)) ?? {};
     this.limits = {
       testTimeout: globalConfig.testTimeout ?? minutes * 60_000,
