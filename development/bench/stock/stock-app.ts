@@ -14,7 +14,7 @@ export interface SynthesizedStack {
 }
 
 /** Arguments for which cdktf has no property. Programs set them by overrides, as ours does. */
-const OVERRIDDEN = ["for_each", "ephemeral"];
+const OVERRIDDEN = ["for_each", "ephemeral", "provider"];
 
 /** Keys of a block that do not become properties: cdktf's comments, and arguments that a program sets in another way. */
 const SAID_OTHERWISE = ["//", "provisioner", "backend", "config", ...OVERRIDDEN];
@@ -45,7 +45,10 @@ function stackClass(name: string, stack: SynthesizedStack): string {
     "constructor(scope: Construct, id: string) {",
     "super(scope, id);",
     ...Object.entries(stack.provider ?? {}).flatMap(([provider, blocks]) =>
-      blocks.map((block) => construct(className("provider", provider), `provider-${provider}`, block)),
+      // Terraform's built-in provider has no class.
+      provider === "terraform"
+        ? `this.addOverride("provider.terraform", ${JSON.stringify(blocks)});`
+        : blocks.map((block) => construct(className("provider", provider), `provider-${provider}`, block)),
     ),
     ...constructs("cdktf.TerraformVariable", stack.variable),
     ...Object.entries(stack.locals ?? {}).map(

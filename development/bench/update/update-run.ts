@@ -65,7 +65,8 @@ export async function deployUpdate(
   const timer = setTimeout(() => stop.abort(), PATIENCE_MS);
   const { task, shop } = await answers;
   clearTimeout(timer);
-  requireCreated(deployed, 1);
+  // the task, and the record of the release
+  requireCreated(deployed, 2);
   if (task === undefined || shop === undefined) {
     const way = task === undefined ? "at its own address" : "through the router";
     throw new Error(`version ${version} of the front end was deployed, but did not answer ${way}`);
