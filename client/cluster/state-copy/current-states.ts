@@ -4,6 +4,7 @@ import { synthesize } from "../../stacks/synthesize";
 import { progress, warn } from "../../terminal/print";
 import { type Purpose, StateCopies } from ".";
 import type { LoginOptions } from "./declared-clusters";
+import { Locked } from "./master";
 
 /** Opens the copies. A synth reads the states, so it runs again if one has changed. */
 export async function openCopies(
@@ -22,6 +23,9 @@ export async function openCopies(
 export async function provideState(stack: string, options: LoginOptions): Promise<void> {
   const copies = new StateCopies(process.cwd(), [stack], options);
   if (!copies.isPending && !copies.lacksState(stack)) return;
-  await openCopies(copies, "read", {}).catch((error: unknown) => warn((error as Error).message));
+  await openCopies(copies, "read", {}).catch((error: unknown) => {
+    // The command works without the upload, and the deploy that holds the lock may be the one that owes it.
+    if (!(error instanceof Locked) || copies.lacksState(stack)) warn((error as Error).message);
+  });
   await copies.close();
 }

@@ -16,6 +16,9 @@ import { type Kept, versionOf } from "./rules";
 
 const VERSION_KEYS = ["lineage", "serial", "digest"] as const;
 
+/** Another command holds the lock. */
+export class Locked extends Error {}
+
 export class Master {
   /** Why the last request has failed, if it has. */
   public problem?: string;
@@ -92,7 +95,7 @@ export class Master {
       );
     const { token, seconds, who } = refusal;
     if (hasEnded(token) && (await this.ask(["unlock", token])) !== undefined) return this.ask(args, data);
-    throw new Error(
+    throw new Locked(
       `the cluster ${this.cluster.name} is locked by ${printable(who)}; try again when that command has ended. ` +
         `If it was killed, the lock expires in ${seconds} s`,
     );

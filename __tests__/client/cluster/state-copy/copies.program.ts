@@ -9,6 +9,7 @@ import { HostCluster, MesosCluster, MesosTask } from "../../../../lib";
 import { localStep } from "../../../../lib/mesos/ssh/step";
 import { ALL_KEYS_AT } from "../../../../client/cluster/ssh/records";
 import { type Purpose, StateCopies } from "../../../../client/cluster/state-copy";
+import { provideState } from "../../../../client/cluster/state-copy/current-states";
 import { Master } from "../../../../client/cluster/state-copy/master";
 import { accessTo, environmentFor, SLEEP_COMMAND, stepBundle } from "../steps/support";
 
@@ -328,6 +329,18 @@ it("uploads after a failed apply, and fetches the newest copy although a master 
     "default@mesos.copy",
     "default@mesos.version",
   ]);
+});
+
+it("mentions no lock to a command that only reads, and has the state", async () => {
+  write(`${HOSTS[0]}/${LOCK}`, "elsewhere-1 ann@laptop (deploy)\n");
+  write("a/mesos.tfstate.pending");
+  jest.spyOn(process, "cwd").mockReturnValue(join(root, "a"));
+  const asked = jest.spyOn(Master.prototype, "change");
+
+  await provideState("mesos", {});
+
+  await expect(asked.mock.results[0]?.value).rejects.toThrow("is locked by");
+  expect(printed).toBe("");
 });
 
 it("is refused by the lock of another command until that expires, and leaves none of its own", async () => {
