@@ -4,7 +4,7 @@ import { App, TerraformStack } from "cdktf";
 import { HealthCheck, MesosCluster, MesosTask } from "../../lib";
 
 /** Number of tasks per agent in this app. */
-const TASKS_AN_AGENT = 10;
+const TASKS_AN_AGENT = 8;
 
 /** Declares `count` tasks on one cluster, in pairs like services of Sock Shop: one waits for the other. */
 function main(count: number): void {
