@@ -9,7 +9,7 @@ export function simulationCommand(name: string): Command {
   );
   return new Command(name)
     .option("--project <directory>", "folder of the cdktf.json", ".")
-    .addOption(image.argParser(collect).default([], "none; images that are built from folders run too"))
+    .addOption(image.argParser(collect).default([], "only images that are built from folders run"))
     .option("--no-build", "simulate the images of TaskImage.fromFolder, and build and pull nothing")
     .option("--verbose", "print Terraform's own plan and lines");
 }

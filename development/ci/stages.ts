@@ -10,6 +10,9 @@ const OLDEST_VERSIONS =
   "node=$(bash .ci/cached node 26.0.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
 const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | grep '^HAProxy version 3' && restic version &&`;
 
+/** Its fixed seeds cover each kind of operation, which a single new one would not. */
+const KILLS = "cli/commands/backups/kills.search.ts";
+
 /** Tests without a cluster that take too long for the gate. */
 const THOROUGH = [
   "agent/feed/histories.program.ts",
@@ -114,7 +117,7 @@ export const STAGES: readonly Stage[] = [
     name: "thorough",
     tier: "clusters",
     proves: "the tests of programs and rules that take too long for the gate",
-    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: THOROUGH }],
+    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: [...THOROUGH, KILLS] }],
   },
   {
     name: "kernel",
@@ -332,7 +335,7 @@ export const STAGES: readonly Stage[] = [
       {
         name: "random-values",
         weight: 1,
-        files: ["**/*.search.ts"],
+        files: ["**/*.search.ts", `!${KILLS}`],
         prefix: `SEEDS=${randomInt(2 ** 30)} SEARCH_SECONDS=${budget(10)}`,
       },
       { name: "seeds", weight: 1, commands: [npm(`seeds -- --seconds ${budget(80)}`)] },

@@ -60,7 +60,7 @@ export interface LabOptions {
   /**
    * Archives with images of containers, which machines find in their registries.
    *
-   * @default - none; images that are built from folders run too
+   * @default - only images that are built from folders run
    */
   readonly images?: readonly string[];
   /**

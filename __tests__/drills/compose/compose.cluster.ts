@@ -58,7 +58,7 @@ describeCluster(
       "compose-reboot",
       "the agent with the data reboots",
       (stack) => reboot([stack.agent]).then(() => stack.cluster.untilHealthy()),
-      { playedElsewhere: "applications-rebooted" },
+      { playedElsewhere: "container-reboot" },
     );
   },
 );

@@ -95,6 +95,13 @@ test("the request records its change, so a client that is interrupted cannot los
   ]);
 });
 
+test("a request that fails halfway records the services that it has scaled", async () => {
+  const host = cluster();
+  await host.failure("scale", { numbers: { web: 2, unknown: 1 }, time: TIME, by: { id: "1" } });
+
+  expect((await host.request("releases", {})).result?.releases).toMatchObject([{ detail: "web=2" }]);
+});
+
 test("a change can be repeated, and an earlier one is refused", async () => {
   const host = cluster();
   const scale = (time: number, web: number) => host.failure("scale", { numbers: { web }, time });

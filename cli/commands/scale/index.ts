@@ -55,8 +55,10 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
     else if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
   }
   if (dryRun) return;
+  exitAtEndSignals(
+    `interrupted; the masters finish a change that they have received. To check, run: npx ${COMMAND} ps`,
+  );
   const { missed } = await mastersOf(deployed).all("scale", { numbers, time, by: newSignature() });
-  exitAtEndSignals(`interrupted; the masters finish the change. To watch it, run: npx ${COMMAND} ps`);
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;

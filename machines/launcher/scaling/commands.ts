@@ -1,4 +1,5 @@
 import { MOST_REPLICAS } from "../../../lib/contracts/definition-format";
+import type { Signature } from "../../../lib/contracts/release-format";
 import type { ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { secondsOf } from "../../runtime/model/ids";
@@ -64,7 +65,7 @@ export const scaleServices: Handler<"scale"> = {
     const changes = checked(numbers);
     if (!Number.isInteger(time)) throw new Refusal("bad-request", "a scale needs the time from check-scale");
     await serveScales(context);
-    for (const [name, replicas] of changes) {
+    for (const [index, [name, replicas]] of changes.entries()) {
       await changing(context, name, async () => {
         const service = deployed(context, name);
         requireUndamaged(service);
@@ -85,12 +86,24 @@ export const scaleServices: Handler<"scale"> = {
         );
         if (replicas > replicaCount(service))
           markGrowth(context, service, await context.launcher.view(context.periods.VIEW_SEC, name));
+      }).catch(async (error: unknown) => {
+        await recordScales(context, by, changes.slice(0, index));
+        throw error;
       });
     }
-    const detail = changes.map(([name, replicas]) => `${name}=${replicas}`).join(" ");
-    if (by) await recordChange(context, { by, action: "scale", names: Object.keys(numbers), detail });
+    await recordScales(context, by, changes);
   },
 };
+
+async function recordScales(
+  context: Context,
+  by: Signature | undefined,
+  changes: ReturnType<typeof checked>,
+): Promise<void> {
+  if (by === undefined || changes.length === 0) return;
+  const detail = changes.map(([name, replicas]) => `${name}=${replicas}`).join(" ");
+  await recordChange(context, { by, action: "scale", names: changes.map(([name]) => name), detail });
+}
 
 /** Publishes the numbers of replicas through Mesos. With one master, only monitoring reads them. */
 export async function serveScales(context: Context): Promise<void> {

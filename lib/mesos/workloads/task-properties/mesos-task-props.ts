@@ -102,8 +102,8 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly spread?: boolean;
   /**
-   * Order in which an update starts the new version of a replica and stops the old one. It changes one replica after another, or
-   * a tenth of them at a time if there are more than ten.
+   * Order in which an update starts the new version of a replica and stops the old one. It changes the first replica alone, and
+   * then a tenth of them at a time, rounded up.
    *
    * @default - START_FIRST; STOP_FIRST with `volumes` or a kept `VOLUME`, and with `hostPorts`, because the old version may occupy them on every agent
    */
