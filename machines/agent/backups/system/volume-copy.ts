@@ -40,8 +40,10 @@ export async function copyOf({ folder, resource }: Job): Promise<VolumeCopy> {
     // The tasks must go on as soon as the reader has ended, so only that keeps the pipe open.
     closeSync(file);
     answer.socket.write("opened\n");
-    const [result, end] = await Promise.all([reading, answer.next(/^complete$/)]);
-    return { result, problem: end === undefined ? answer.messages : undefined };
+    const end = answer.next(/^complete$/);
+    // A run that fails must not end before the agent has resumed the tasks either.
+    const result = await reading.finally(() => end);
+    return { result, problem: (await end) === undefined ? answer.messages : undefined };
   }
 }
 
