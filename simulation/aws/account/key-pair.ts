@@ -11,17 +11,12 @@ export interface KeyPair {
 }
 
 /**
- * Generates a valid ed25519 key pair.
- *
- * ssh2 drops leading zeros from the numbers in a key, so about one key in four hundred is malformed and discarded here.
+ * Generates an ed25519 key pair.
  *
  * @param comment text after the public key
  */
 export function makeKeyPair(comment: string): KeyPair {
-  for (;;) {
-    const pair = utils.generateKeyPairSync("ed25519", { comment });
-    if (works(pair)) return pair;
-  }
+  return utils.generateKeyPairSync("ed25519", { comment });
 }
 
 /** Returns the key pair in a folder: the private key's file and the public key's text. Creates it if it is missing. */

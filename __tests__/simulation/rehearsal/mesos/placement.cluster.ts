@@ -1,3 +1,4 @@
+import { MESSAGES } from "../../../../simulation/mesos/messages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { cloudConfig, deterministicGzip } from "../../../../lib/machine/cloud-config";
@@ -143,10 +144,7 @@ describe("a cluster of machines", () => {
   it("fails to pull an image twice", async () => {
     const runs = [await execute("pulled"), await execute("pulled"), await execute("pulled")];
 
-    expect(runs.map(({ stdout }) => /429|TASK_FINISHED/.exec(stdout)?.[0])).toEqual([
-      "429",
-      "429",
-      "TASK_FINISHED",
-    ]);
+    const parts = [MESSAGES.tooManyPulls, MESSAGES.tooManyPulls, "TASK_FINISHED"];
+    expect(runs.map(({ stdout }) => stdout)).toEqual(parts.map((part) => expect.stringContaining(part)));
   });
 });
