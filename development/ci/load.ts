@@ -1,4 +1,17 @@
 import { cpus } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** A shorter pause is often only a download, or the boot of a machine. */
+const IDLE_SECONDS = 45;
+
+/** Resolves once half a core or more has been idle for `IDLE_SECONDS`, on average. */
+export async function untilIdle(signal: AbortSignal): Promise<void> {
+  for (;;) {
+    const before = busySeconds();
+    await sleep(IDLE_SECONDS * 1000, undefined, { signal });
+    if (cpus().length - (busySeconds() - before) / IDLE_SECONDS >= 0.5) return;
+  }
+}
 
 /**
  * Begins to measure how busy this computer is. That includes the lab's machines, which the times of steps mostly miss.

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { availableParallelism, constants } from "node:os";
 import { provideTerraform } from "../../client/terraform/provide-terraform";
 import { runCi } from "./command";
+import { untilIdle } from "./load";
 import { numberFrom } from "./settings";
 import { STAGE_SECONDS } from "./stage";
 import { STAGES } from "./stages";
@@ -43,6 +44,7 @@ async function main(): Promise<boolean> {
     stages: STAGES,
     cores: numberFrom("CI_CORES", availableParallelism(), 1024),
     stagesAtOnce: numberFrom("CI_STAGES_AT_ONCE", Infinity),
+    untilIdle,
     filesAtOnce: numberFrom("CI_FILES_AT_ONCE", Infinity),
     stageSeconds: STAGE_SECONDS,
     graceSeconds: GRACE_SECONDS,

@@ -1,4 +1,4 @@
-/** Starts steps in the order of the table, as soon as the cores that they reserve are free. */
+/** Starts steps in the order of the table, as soon as the cores that they reserve are free, or idle. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { failure, type Outcome, sum, summaryOf } from "./outcome";
@@ -9,6 +9,8 @@ import type { Step } from "./stage";
 export interface RunOptions extends StepOptions {
   readonly cores: number;
   readonly stagesAtOnce: number;
+  /** Resolves once the computer has had room for another step for a while, counted from the call. */
+  readonly untilIdle: (signal: AbortSignal) => Promise<void>;
   /** The time limit of each stage. */
   readonly stageSeconds: number;
   /** Ends all that runs, and starts nothing more. */
@@ -81,9 +83,20 @@ export class StageRunner {
       const stages = new Set([stage, ...others.map((other) => other.stage)]);
       // Tiers do not overlap, because the gate and `packages` both write dist/.
       const isSameTier = others.every((other) => other.stage.tier === stage.tier);
-      if (isSameTier && reserved <= cores && stages.size <= stagesAtOnce) return;
-      await Promise.race(this.running.keys());
+      const isAllowed = isSameTier && stages.size <= stagesAtOnce;
+      if (isAllowed && reserved <= cores) return;
+      // Clusters often wait, and most steps end with a single file. The limit is for when all of them wake up together.
+      const mayOverbook = isAllowed && stage.tier === "clusters" && reserved <= 2 * cores;
+      if (await this.untilChange(mayOverbook)) return;
     }
+  }
+
+  /** Waits for the end of a step, or on request also for idle cores. Returns true in that case. */
+  private async untilChange(orIdle: boolean): Promise<boolean> {
+    const over = new AbortController();
+    const ended = Promise.race(this.running.keys()).then(() => false);
+    const idle = orIdle ? [this.options.untilIdle(over.signal).then(() => true)] : [];
+    return Promise.race([ended, ...idle]).finally(() => over.abort());
   }
 
   private async runAndPrint(stage: Selected, step: Step, signal: AbortSignal): Promise<Outcome> {

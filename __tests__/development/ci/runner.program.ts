@@ -50,6 +50,7 @@ async function run(args: string, setup: Partial<Setup> = {}) {
     stages: STAGES,
     cores: 1,
     stagesAtOnce: Infinity,
+    untilIdle: () => new Promise(() => undefined),
     filesAtOnce: Infinity,
     stageSeconds: 200,
     graceSeconds: 60,
@@ -142,6 +143,18 @@ describe("a run", () => {
     expect(output.match(/\w begins|(?<=: )passed/g)?.join()).toBe(
       "a begins,b begins,passed,passed,c begins,passed,d begins,passed",
     );
+  });
+
+  it.each([
+    ["clusters", "a begins,b begins,passed,passed,c begins,passed"],
+    ["gate", "a begins,passed,b begins,passed,c begins,passed"],
+  ] as const)("overbooks idle cores up to twice, but not in the gate: %s", async (tier, order) => {
+    const last = stage("c", "", { tier, steps: [{ ...step("c", ":"), weight: 2 }] });
+    const stages = [stage("a", ":", { tier }), stage("b", ":", { tier }), last];
+
+    const { output } = await run("a b c", { stages, untilIdle: async () => undefined });
+
+    expect(output.match(/\w begins|(?<=: )passed/g)?.join()).toBe(order);
   });
 
   it.each<[string, Record<string, string>, true | undefined, string]>([
