@@ -60,6 +60,11 @@ function clusters(name: string, atOnce: number, files: readonly string[]): Step 
   return { name, weight: Math.min(atOnce, 2), atOnce, files, prefix: NEWEST_JQ };
 }
 
+/** A stage for the folder of drills that has its name. */
+function drillStage(name: string, proves: string, { atOnce = 1, weight = 1 } = {}): Stage {
+  return { name, tier: "clusters", proves, steps: [{ ...clusters(name, atOnce, drillsIn(name)), weight }] };
+}
+
 export const STAGES: readonly Stage[] = [
   {
     name: "test",
@@ -223,24 +228,19 @@ export const STAGES: readonly Stage[] = [
       },
     ],
   },
-  {
-    name: "workloads",
-    tier: "clusters",
-    proves: "volumes, backups, routes, jobs and images survive faults",
-    // The longest come first. Those of `jobs` mostly wait.
-    steps: [
-      clusters("workloads", 4, [
-        "drills/jobs/jobs.cluster.ts",
-        ...drillsIn("routes", "volumes", "jobs", "images"),
-      ]),
-    ],
-  },
+  drillStage("alerts", "each incident sends one message, and a deploy sends none", {
+    atOnce: 2,
+    weight: 0.5,
+  }),
+  drillStage("routes", "no request fails in updates, drains and renewals", { weight: 1.5 }),
+  drillStage("volumes", "disks and backups keep every row through faults", { weight: 0.5 }),
+  drillStage("jobs", "no run is missed or repeated while masters and agents fail"),
+  drillStage("soak", "a cluster runs for long without leaks"),
   {
     name: "setup",
     tier: "clusters",
     proves: "machines join behind firewalls and proxies, or report why not; damage is noticed",
-    // The clusters of `alerts` take longest, and mostly wait.
-    steps: [clusters("setup", 4, drillsIn("alerts", "refusals", "firewalls", "access", "files"))],
+    steps: [clusters("setup", 2, drillsIn("refusals", "firewalls", "access", "files"))],
   },
   {
     name: "cloud",
@@ -263,8 +263,10 @@ export const STAGES: readonly Stage[] = [
   {
     name: "applications",
     tier: "clusters",
-    proves: "real programs from Compose files keep their data",
-    steps: [clusters("applications", 3, drillsIn("applications", "containers", "compose", "addresses"))],
+    proves: "real programs from images and Compose files work, and keep their data",
+    steps: [
+      clusters("applications", 3, drillsIn("applications", "containers", "compose", "addresses", "images")),
+    ],
   },
   {
     name: "everyday",
@@ -278,22 +280,17 @@ export const STAGES: readonly Stage[] = [
   {
     name: "servers",
     tier: "clusters",
-    proves: "single and rented servers are set up, grow, and run for long without leaks",
-    steps: [clusters("servers", 3, drillsIn("one-server", "soak", "rented", "saved-artifacts"))],
+    proves: "single and rented servers are set up, and grow",
+    steps: [clusters("servers", 3, drillsIn("one-server", "rented", "saved-artifacts"))],
   },
-  {
-    name: "disasters",
-    tier: "clusters",
-    proves:
-      "one command recovers from a lost server, a lost laptop, or both, with backups in a real S3 server",
-    steps: [clusters("disasters", 1, drillsIn("disasters"))],
-  },
-  {
-    name: "roles",
-    tier: "clusters",
-    proves: "the real AWS SDKs and restic keep the IAM role of their task, and no other task gets it",
-    steps: [clusters("roles", 1, drillsIn("roles"))],
-  },
+  drillStage(
+    "disasters",
+    "one command recovers from a lost server, a lost laptop, or both, with backups in a real S3 server",
+  ),
+  drillStage(
+    "roles",
+    "the real AWS SDKs and restic keep the IAM role of their task, and no other task gets it",
+  ),
   {
     name: "docker",
     tier: "clusters",

@@ -44,7 +44,7 @@ function declareTests<Place, Subject>(
   definition: ClusterDefinition<Place, Subject>,
   drills: readonly Drill<Subject>[],
 ): void {
-  const { name, deploy, destroy, keptEmpty } = definition;
+  const { name, deploy, destroy, keptEmpty, prefersRealPrograms } = definition;
   const { request } = session;
   const {
     masters = definition.masters,
@@ -62,7 +62,7 @@ function declareTests<Place, Subject>(
   };
   // A kept cluster must be ready for any drill.
   const options = {
-    ...request,
+    ...(request ?? { programs: (prefersRealPrograms && process.env.LAB_PROGRAMS) || undefined }),
     masters,
     agents,
     only: keep ? undefined : only,

@@ -80,6 +80,8 @@ export interface ClusterDefinition<Place, Subject> extends ClusterSize {
   /** Its unique name: that of its folder, if it is the only one there. */
   readonly name: string;
   readonly machines: Machines<Place>;
+  /** Whether a stage gives it the real Mesos and Weave, if `LAB_PROGRAMS` names their folder. */
+  readonly prefersRealPrograms?: boolean;
   /** Prepares hosts and project. */
   readonly start: (place: Place, options: RunOptions) => Promise<Subject>;
   /** The first test. A drill that runs alone begins with it too. */

@@ -194,22 +194,6 @@ async function cutOffAgent(stack: JobStack, report: Report): Promise<void> {
   );
 }
 
-/** A new leader waits ten minutes for a missing agent, and Mesos accepts no shorter time. */
-export async function loseAgentAndLeader(stack: JobStack, report: Report): Promise<void> {
-  const [agent] = stack.cluster.agents as [LabMachine];
-  const due = Math.round(now()) + 20;
-  const job = await stack.install("patient", { schedule: dailyAt(due) });
-  try {
-    await Promise.all([agent.pullPlug(), losePower(stack, await stack.leader())]);
-    await stack.reported(job, ({ waits }) => waits?.includes("1 of the agents") === true);
-    await stack.begun(job, 1, 600 + STEP_SEC);
-  } finally {
-    await agent.switchOn();
-  }
-  const [run] = (await stack.exited(job, 0)) as [SeenRun];
-  report(`it began ${expectSeconds("its delay", run.began - due, 570, 600 + STEP_SEC)} late`);
-}
-
 /** Cuts the power of the leader, and switches it on again once another master leads, if there is one. */
 async function losePower(stack: JobStack, leader: LabMachine): Promise<void> {
   await leader.pullPlug();

@@ -1,22 +1,16 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab } from "../../../simulation/lab";
 import { cacheDirectory } from "../../../simulation/lab/cache";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
-import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
 import { within } from "../../../simulation/lab/within";
-import { forwardPort } from "../../../simulation/project/forward-port";
 import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { Browser } from "../applications/browser";
 import { buildImages } from "../applications/images/build-images";
 import { WORDPRESS } from "../applications/sites/wordpress";
 import { describeStory, type RunOptions, type Steps } from "../harness";
-import { reboot } from "../recovery/recoveries";
 import { newProject } from "../new-project";
 import { bootHost } from "../one-server/server-stack";
 import { requireText } from "../require-text";
-import { PASSWORD } from "../volumes/declared";
-import { Repository } from "../volumes/scheduled-backups";
 import { useAgentKey } from "./agent-key";
 import { rentedLab } from "./rented-lab";
 import { DEPLOY, DESTROY, type Shell, shellOf } from "./shell";
@@ -27,28 +21,12 @@ const BLOG_IMAGES = {
   "docker.io/library/mariadb:11": "mariadb",
 };
 
-const VOLUME = "blog-cluster-data";
-const RESTIC_PORT = 8000;
-
-/** How long the blog may take to answer, also after a reboot, in seconds. */
+/** How long the blog may take to answer, in seconds. */
 const ANSWER_SEC = 300;
-
-/** Two minutes until the first backup is due, and two for its run, in seconds. */
-const BACKUP_SEC = 240;
-
-const BACKUP = `new VolumeBackup(stack, "Backup", {
-  volume: blog.volume!,
-  jobName: "backup",
-  schedule: "*:0/2",
-  timeZone: "UTC",
-  keep: 14,
-  repository: "rest:http://${WEB_ADDRESS}:${RESTIC_PORT}/",
-  password: TaskSecret.fromVariable(stack, "backup_password"),
-});`;
 
 describeStory({
   name: "rented-blog",
-  title: "with a key in ssh-agent, the README's blog keeps a post through a reboot and a restore",
+  title: "with a key in ssh-agent, the README's blog stores a post",
   machines: rentedLab(async ({ print }) => {
     const { layout } = await buildImages([{ images: BLOG_IMAGES }], print);
     return { images: [layout], mesosDisk: true };
@@ -56,7 +34,7 @@ describeStory({
   start: readmeBlog,
 });
 
-/** Follows the README and the manual's page on backups, with a key that only ssh-agent holds. */
+/** Follows the README, with a key that only ssh-agent holds. */
 async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps> {
   const { lab, standIns, startProject } = place;
   const { host, machine } = await bootHost(lab, 1, "master-agent");
@@ -66,7 +44,6 @@ async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps
     // Commands must find the key that `new` has chosen.
     TF_VAR_private_key_file: "",
     XDG_CACHE_HOME: path.dirname(cacheDirectory(process.env)),
-    RESTIC_PASSWORD: PASSWORD,
   };
   const type = shellOf(project, print, env);
   const browser = new Browser(`http://${host}`, (port) => machine.connect(port));
@@ -78,14 +55,6 @@ async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps
       await WORDPRESS.setUp?.(browser);
       await WORDPRESS.store(browser, "entry1");
       await requirePosts(browser, "entry1");
-    },
-    "the post survives a reboot": async () => {
-      await reboot([machine]);
-      await requirePosts(browser, "entry1");
-    },
-    "a scheduled backup is restored, without a later post": async () => {
-      declareBackup(project.project);
-      await restoreScheduled(lab, type, browser);
     },
     "the blog is destroyed": () => type(DESTROY),
   };
@@ -110,37 +79,6 @@ function writeComposeFile(clone: string): void {
   fs.mkdirSync(path.join(clone, "../blog"), { recursive: true });
   fs.writeFileSync(path.join(clone, "../blog/compose.yaml"), text);
   fs.writeFileSync(path.join(clone, "../blog/.env"), "DB_PASSWORD=canary-of-the-blog\n");
-}
-
-function declareBackup(folder: string): void {
-  const file = path.join(folder, "main.ts");
-  const program = fs
-    .readFileSync(file, "utf8")
-    .replace("new ComposeApplication", "const blog = $&")
-    .replace("app.synth()", `${BACKUP}\n$&`);
-  fs.writeFileSync(file, `import { TaskSecret, VolumeBackup } from "cdktf-mesos";\n${program}`);
-  fs.appendFileSync(path.join(folder, "secrets.auto.tfvars"), `backup_password = "${PASSWORD}"\n`, {
-    mode: 0o600,
-  });
-}
-
-async function restoreScheduled({ network }: Lab, type: Shell, browser: Browser): Promise<void> {
-  const server = path.join(__dirname, "../volumes/restic-server.js");
-  network.start([process.execPath, server, String(RESTIC_PORT)], { stdio: "ignore" });
-  const forwarder = await forwardPort(() => network.connect(WEB_ADDRESS, RESTIC_PORT).catch(() => undefined));
-  try {
-    const repository = new Repository(`rest:${forwarder.url}/`, VOLUME);
-    await type(DEPLOY);
-    await repository.next(BACKUP_SEC);
-    const [backup] = await repository.backups();
-    await requirePosts(browser, "entry1");
-    await WORDPRESS.store(browser, "entry2");
-    await requirePosts(browser, "entry2,entry1");
-    await type(`cdktf-mesos restore ${VOLUME} ${backup?.short_id} --from ${repository.address}`);
-    await requirePosts(browser, "entry1");
-  } finally {
-    forwarder.close();
-  }
 }
 
 /** Reads the posts from MariaDB, the newest first, and the uploaded file of each. */

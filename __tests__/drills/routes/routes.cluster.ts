@@ -21,6 +21,7 @@ describeCluster(
     machines: lab({
       prepare: async ({ source, print }) => ({ images: await buildImages([POSTGRES], source, print) }),
     }),
+    prefersRealPrograms: true,
     start: async (place, options) => {
       // The shared address needs two agents in one network.
       const stack = await RoutedStack.start(place, options, options.agents < 3);

@@ -59,6 +59,7 @@ describeCluster(
     masters: 1,
     agents: 1,
     machines: lab({ onlyContainers: true, prepare }),
+    prefersRealPrograms: true,
     start,
     deploy: {
       title: `a project from new of ${PREVIOUS_RELEASE} stores rows, and backs them up`,

@@ -100,6 +100,7 @@ describeCluster(
     masters: 3,
     agents: 2,
     machines: lab({ onlyContainers: true, prepare }),
+    prefersRealPrograms: true,
     start,
     deploy: {
       title: `${PREVIOUS_RELEASE} deploys tasks, and some are stopped or scaled by hand`,

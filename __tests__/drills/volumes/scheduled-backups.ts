@@ -68,7 +68,7 @@ async function restoreLast(stack: VolumeStack, { address }: Repository, before: 
 }
 
 /** The backups of a volume, as this computer sees them. */
-export class Repository {
+class Repository {
   /** Times of all that were seen, also of those that are deleted by now. */
   private readonly seen = new Set<string>();
 
@@ -86,9 +86,9 @@ export class Repository {
   }
 
   /** Waits for one that was not seen yet. */
-  public async next(seconds = NEXT_SEC): Promise<void> {
+  public async next(): Promise<void> {
     const { size } = this.seen;
-    const deadline = Date.now() + seconds * 1000;
+    const deadline = Date.now() + NEXT_SEC * 1000;
     while (this.seen.size === size) {
       if (Date.now() > deadline) throw new Error(`another backup must be stored, got none after ${size}`);
       await sleep(10_000);

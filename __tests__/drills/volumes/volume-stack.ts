@@ -2,38 +2,18 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { settingEnvName } from "../../../lib/app/settings/schema";
 import type { Lab, LabMachine } from "../../../simulation/lab";
-import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../simulation/project/narrated-run";
 import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { stageProject } from "../../../simulation/project/staged-project";
 import type { CloudObject } from "../../../simulation/aws/provider";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
-import { type ClusterDefinition, lab, type RunOptions } from "../harness";
+import type { RunOptions } from "../harness";
 import { VOLUMES, writtenLines } from "../hosts/volume-drills";
-import { buildImages } from "../images/image-layout";
 import { LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
-import { type Declared, DISKS, PASSWORD, PASSWORD_VARIABLE, PORT, POSTGRES } from "./declared";
+import { type Declared, DISKS, PASSWORD, PASSWORD_VARIABLE, PORT } from "./declared";
 import { RowClient } from "./row-client";
-
-/** The part that both clusters of this folder have in common. */
-export const VOLUME_CLUSTER: Omit<ClusterDefinition<LabPlace, VolumeStack>, "name" | "masters"> = {
-  agents: 1,
-  machines: lab({
-    onlyContainers: true,
-    prepare: async ({ source, print }) => ({ images: await buildImages([POSTGRES], source, print) }),
-  }),
-  start: async ({ startProject, standIns, directory }, options) =>
-    new VolumeStack(await startProject(), { ...options, artifacts: standIns.routes, directory }),
-  deploy: {
-    title: "a cluster runs PostgreSQL on a disk, and a writer of numbered lines on another",
-    play: (stack) => stack.deploy(),
-  },
-  check: (stack) => stack.check(),
-  destroy: { title: "a destroy leaves only the snapshots that it lists", play: (stack) => stack.destroy() },
-  stop: (stack) => stack.client.stop(),
-};
 
 /** A file in the folder volume that its image does not have. */
 const MARK = `${VOLUMES}/filled/data/mark`;

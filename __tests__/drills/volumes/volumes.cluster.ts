@@ -1,34 +1,59 @@
 // The data on EBS disks must survive failures and changes, while a client inserts rows into PostgreSQL.
-import { describeCluster } from "../harness";
+import { describeCluster, lab } from "../harness";
 import { VOLUME_AGENT_HANGS, withNewWriter } from "../hosts/volume-drills";
+import { buildImages } from "../images/image-layout";
 import { runScript } from "../lab-cluster";
 import { killTask, reboot } from "../recovery/recoveries";
-import { PORT } from "./declared";
-import { VOLUME_CLUSTER, type VolumeStack } from "./volume-stack";
+import { BACKUP_DRILLS } from "./backups";
+import { PORT, POSTGRES } from "./declared";
+import { VolumeStack } from "./volume-stack";
 
-describeCluster({ ...VOLUME_CLUSTER, name: "volumes", masters: 3 }, (drill) => {
-  drill("disks-crash", "the processes of PostgreSQL and of the writer are killed", crash);
-  drill("disks-update", "both tasks are updated", update);
-  drill("disks-agent-hangs", "their Mesos agent hangs for 2 minutes", ({ cluster }, report) =>
-    VOLUME_AGENT_HANGS.play(cluster, report),
-  );
-  drill("disks-leader-lost", "the leading master loses power, and both tasks go on", loseLeader, {
+describeCluster(
+  {
+    name: "volumes",
     masters: 3,
-  });
-  drill("disks-reboot", "all machines reboot at once, and the disks get other names", ({ cluster }) =>
-    reboot(cluster.all),
-  );
-  drill(
-    "disks-renewal",
-    "the agents get another type (`sock-shop renew`): the disks and a folder move to the new machine",
-    (stack) => stack.renew(),
-  );
-  drill(
-    "disks-machine-lost",
-    "their machine is lost for good: `sock-shop status` names the command that replaces it",
-    loseMachine,
-  );
-});
+    agents: 1,
+    machines: lab({
+      onlyContainers: true,
+      prepare: async ({ source, print }) => ({ images: await buildImages([POSTGRES], source, print) }),
+    }),
+    prefersRealPrograms: true,
+    start: async ({ startProject, standIns, directory }, options) =>
+      new VolumeStack(await startProject(), { ...options, artifacts: standIns.routes, directory }),
+    deploy: {
+      title: "a cluster runs PostgreSQL on a disk, and a writer of numbered lines on another",
+      play: (stack) => stack.deploy(),
+    },
+    check: (stack) => stack.check(),
+    destroy: { title: "a destroy leaves only the snapshots that it lists", play: (stack) => stack.destroy() },
+    stop: (stack) => stack.client.stop(),
+  },
+  (drill) => {
+    drill("disks-crash", "the processes of PostgreSQL and of the writer are killed", crash);
+    drill("disks-update", "both tasks are updated", update);
+    drill("disks-agent-hangs", "their Mesos agent hangs for 2 minutes", ({ cluster }, report) =>
+      VOLUME_AGENT_HANGS.play(cluster, report),
+    );
+    drill("disks-leader-lost", "the leading master loses power, and both tasks go on", loseLeader, {
+      masters: 3,
+    });
+    drill("disks-reboot", "all machines reboot at once, and the disks get other names", ({ cluster }) =>
+      reboot(cluster.all),
+    );
+    drill(
+      "disks-renewal",
+      "the agents get another type (`sock-shop renew`): the disks and a folder move to the new machine",
+      (stack) => stack.renew(),
+      { playedElsewhere: "disks-scheduled-backups" },
+    );
+    drill.each(BACKUP_DRILLS);
+    drill(
+      "disks-machine-lost",
+      "their machine is lost for good: `sock-shop status` names the command that replaces it",
+      loseMachine,
+    );
+  },
+);
 
 /** Kills the process that listens on a port. */
 const KILL_SERVER = `kill -KILL "$(ss -Hltnp "sport = :$1" | grep -m 1 -oP 'pid=\\K\\d+')"`;

@@ -1,25 +1,34 @@
 // Backups and snapshots must bring back the rows that a client inserts into PostgreSQL.
-import { describeCluster } from "../harness";
+import type { Drill } from "../harness";
 import { DATABASE } from "./declared";
 import { backUpEveryMinute } from "./scheduled-backups";
-import { type Backup, VOLUME_CLUSTER, type VolumeStack } from "./volume-stack";
+import type { Backup, VolumeStack } from "./volume-stack";
 
-describeCluster({ ...VOLUME_CLUSTER, name: "backups", masters: 1 }, (drill) => {
-  drill("disks-backup", "`sock-shop backup` copies the volumes to a folder", (stack) => stack.backUp());
-  drill(
-    "disks-fresh-clone",
-    "the cluster is destroyed and its state deleted: a fresh clone deploys only with `useKeptData`, and has all data",
-    startAfresh,
-  );
-  drill("disks-restore", "`sock-shop restore` takes the database back to the backup", restore, {
+export const BACKUP_DRILLS: readonly Drill<VolumeStack>[] = [
+  {
+    name: "disks-backup",
+    title: "`sock-shop backup` copies the volumes to a folder",
+    play: (stack) => stack.backUp(),
+  },
+  {
+    name: "disks-fresh-clone",
+    title:
+      "the cluster is destroyed and its state deleted: a fresh clone deploys only with `useKeptData`, and has all data",
+    play: startAfresh,
+  },
+  {
+    name: "disks-restore",
+    title: "`sock-shop restore` takes the database back to the backup",
+    play: restore,
     after: ["disks-backup"],
-  });
-  drill(
-    "disks-scheduled-backups",
-    "the database is backed up every minute while its machine is renewed, and the last backup is restored",
-    backUpEveryMinute,
-  );
-});
+  },
+  {
+    name: "disks-scheduled-backups",
+    title:
+      "the database is backed up every minute while its machine is renewed, and the last backup is restored",
+    play: backUpEveryMinute,
+  },
+];
 
 async function startAfresh(stack: VolumeStack): Promise<void> {
   await stack.destroy();
