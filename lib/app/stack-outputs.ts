@@ -1,4 +1,4 @@
-import { TerraformOutput, type TerraformStack } from "cdktf";
+import { TerraformOutput, type TerraformStack, Token } from "cdktf";
 import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import type { RouterOptions } from "../mesos/node/router-options";
@@ -17,7 +17,8 @@ export const SHOP_ROUTER: RouterOptions = { cidrs: [] };
 
 /** Adds an output that has exactly this name in Terraform. */
 export function addOutput(stack: TerraformStack, name: string, description: string, value: unknown) {
-  const output = new TerraformOutput(stack, name, { description, value });
+  // For a plain object or list, cdktf calls a deprecated function of Node, which prints a warning.
+  const output = new TerraformOutput(stack, name, { description, value: Token.asAny(value) });
   output.overrideLogicalId(name);
   return output;
 }
