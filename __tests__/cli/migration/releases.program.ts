@@ -2,7 +2,7 @@
 import { closedGates } from "../../../cli/migration/gate";
 import { planLines } from "../../../cli/migration/plan-text";
 import { forgottenSettings } from "../../../cli/migration/shop-settings";
-import { recordedIds } from "../../fixtures/releases";
+import { outdatedIds, recordedIds } from "../../fixtures/releases";
 import { expectGolden } from "../../support/golden";
 import { type Edits, planOf, upgraded, type Upgraded } from "./recorded";
 import { Killed, World } from "./world";
@@ -21,7 +21,21 @@ const outcomeOf = ({ volumes, started, ran, scales, recorded, archives }: World)
   recorded: [...recorded],
 });
 
-describe.each(recordedIds())("the cluster %s", (id) => {
+const CURRENT = recordedIds().filter((id) => !outdatedIds().includes(id));
+
+it.each(CURRENT)("the cluster %s needs no migration, and each of its resources keeps its address", (id) => {
+  for (const { template, state } of upgraded(id, KEEPING).stacks) {
+    const stored = (state.resources ?? []).filter(({ mode }) => mode === "managed");
+
+    expect(closedGates(template, state)).toEqual([]);
+    expect(stored).not.toEqual([]);
+    expect(
+      stored.filter(({ type, name }) => !template.resource?.[type]?.[name]).map(({ name }) => name),
+    ).toEqual([]);
+  }
+});
+
+describe.each(outdatedIds())("the cluster %s", (id) => {
   let cluster: Upgraded;
   beforeAll(() => {
     cluster = upgraded(id, KEEPING);

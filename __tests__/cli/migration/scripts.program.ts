@@ -6,7 +6,7 @@ import { MIGRATION_FOLDER } from "../../../cli/migration/facts";
 import { parseFiles } from "../../../cli/migration/read-facts";
 import { launcherRoot, readTasks } from "../../../cli/migration/read-tasks";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { recordedClusters } from "../../fixtures/releases";
+import { outdatedIds, recordedCluster } from "../../fixtures/releases";
 import { OldMachine } from "./old-machine";
 
 const FINE = { status: 0, stderr: "" };
@@ -14,9 +14,11 @@ const FINE = { status: 0, stderr: "" };
 let machine: OldMachine;
 afterEach(() => machine.remove());
 
-const MACHINES = recordedClusters().flatMap(({ id, machines }) =>
-  machines.map((one) => [`${one.roles.join(" and ")} of ${id}`, one] as const),
-);
+const MACHINES = outdatedIds()
+  .map(recordedCluster)
+  .flatMap(({ id, machines }) =>
+    machines.map((one) => [`${one.roles.join(" and ")} of ${id}`, one] as const),
+  );
 
 describe.each(MACHINES)("the %s", (_, recorded) => {
   const { files, links, omitted, roles } = recorded;
