@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { REAL_MESOS } from "../../../development/ci/outcome";
-import { type ClusterDefinition, type Drill, type Outcome, unmetNeed } from "./drill";
+import { type ClusterDefinition, type Drill, type Outcome, type RunOptions, unmetNeed } from "./drill";
 import { closeOnInterrupt, print, session } from "./session";
 import { SharedCluster } from "./shared-cluster";
 
@@ -62,7 +62,7 @@ function declareTests<Place, Subject>(
   };
   // A kept cluster must be ready for any drill.
   const options = {
-    ...(request ?? { programs: (prefersRealPrograms && process.env.LAB_PROGRAMS) || undefined }),
+    ...(request ?? (prefersRealPrograms ? realPrograms() : {})),
     masters,
     agents,
     only: keep ? undefined : only,
@@ -95,6 +95,12 @@ function declareTests<Place, Subject>(
       untilInterrupt(() => cluster.close().finally(() => clusters.delete(name))),
       NO_LIMIT_MS,
     );
+}
+
+/** The real programs that `.ci/run` was given, if any. */
+function realPrograms(): Pick<RunOptions, "programs" | "system"> {
+  const { LAB_PROGRAMS: programs, LAB_SYSTEM: system } = process.env;
+  return programs ? { programs, system: (system || undefined) as RunOptions["system"] } : {};
 }
 
 function declareStep(title: string, act: () => Promise<void>, declare: jest.It = test): void {
