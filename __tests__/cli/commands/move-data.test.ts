@@ -2,7 +2,7 @@ import { firstLine } from "../../../client/cluster/ssh/stream";
 import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import { askJobs } from "../../../client/cluster/jobs";
 import { askReplicas } from "../../../client/cluster/replicas";
-import { startVolumeData, switchData } from "../../../client/cluster/volumes/volume-data";
+import { startVolumeData, switchData, unpack } from "../../../client/cluster/volumes/volume-data";
 import { pause } from "../../../client/cluster/volumes/volume-users";
 import { command } from "../../../cli/commands/move-data";
 import type { DataLoss } from "../../../lib/contracts/data-losses";
@@ -10,6 +10,7 @@ import { hasDataRecord, lostData } from "../../../cli/deploy/kept-data";
 import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
 import { readProject, readStack } from "../../../client/stacks/stack-files";
 import { StackRunner } from "../../../client/terraform/stack-runner";
+import { rule } from "./safety-rules";
 
 jest.mock("../../../client/cluster/chosen-cluster");
 jest.mock("../../../client/cluster/jobs");
@@ -41,15 +42,14 @@ const TEMPLATE = {
   },
 };
 
-/** Runs the command on a cluster whose `db` already has another folder, and returns its steps and its error. */
-function stepsFor(...losses: DataLoss[]): Promise<string[]> {
-  return stepsWith([], losses);
-}
+const UNCHANGED = { hasVolume: false, isChecked: false, task: "running", isStopped: false, folders: {} };
+const MOVED = { task: "running on the volume", folders: { "data/services/db/d": "/d of process 7" } };
+const refused = (text: string) => ({ ...UNCHANGED, error: expect.stringContaining(text) });
 
-/** The same with more changes in the plan. */
-async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]): Promise<string[]> {
-  const steps: string[] = [];
-  const step = (...words: unknown[]) => Promise.resolve(void steps.push(words.join(" ")));
+/** Runs the command on a cluster whose `db` already has another folder, and returns the state of `db`. `changes` are added to the plan. */
+async function moveData(losses: readonly DataLoss[], changes: readonly object[] = []) {
+  const db = { ...UNCHANGED, folders: {} as Record<string, string>, error: undefined as string | undefined };
+  let packed = "";
   const cluster = () => Promise.resolve({ name: "home", volumes: [{ name: "data" }] });
   const withPlan = (_: object, use: (planned: object) => unknown) =>
     use({ plan: { resource_changes: [CHECK, ...changes] }, template: {} });
@@ -66,49 +66,62 @@ async function stepsWith(changes: readonly object[], losses: readonly DataLoss[]
     { service: "web", task: "web-2", mesos: [{}] },
     { service: "stopped", task: "stopped-1", mesos: [] },
   ] as never);
-  jest.mocked(startVolumeData).mockImplementation((_cluster, _host, ...args) => {
-    void step(...args);
-    return { input: { write: step, end: jest.fn() } } as never;
+  const write = (text: string) => {
+    if (text !== "kill\n") return;
+    rule("the service is stopped before its task is killed, or it would restart without data", db.isStopped);
+    db.task = "ended";
+  };
+  const end = () => db.task === "frozen" && (db.task = "running");
+  jest.mocked(startVolumeData).mockImplementation((_cluster, _host, step, target, path) => {
+    rule("no task is frozen before the agents are checked", db.isChecked);
+    if (step === "hold" && target === "db-1") db.task = "frozen";
+    if (step === "pack-container") packed = `${path} of process ${target}`;
+    rule("no task runs while its data is copied", db.task === "frozen");
+    return { input: { write, end } } as never;
   });
   jest.mocked(firstLine).mockResolvedValue("7");
-  jest
-    .mocked(switchData)
-    .mockImplementation((_, { name }, options) => step("switch", name, options?.subPath).then(() => true));
-  jest.mocked(pause).mockImplementation((_, name) => step("pause", name));
-  jest
-    .mocked(applyKeepingMachines)
-    .mockImplementation((_, scope) =>
-      step(...(scope.targets ? ["targets", scope.targets] : ["whole stack"])),
-    );
-  await command.parseAsync(["--with-edits"], { from: "user" }).catch(step);
-  return steps;
+  jest.mocked(switchData).mockImplementation(async (_, { name }, options) => {
+    db.folders[`${name}/${options?.subPath}`] = packed;
+    return true;
+  });
+  jest.mocked(pause).mockImplementation(async (_, name) => {
+    rule("a service stops only once its data is in the volume", Object.keys(db.folders).length > 0);
+    db.isStopped = name === "db";
+  });
+  jest.mocked(applyKeepingMachines).mockImplementation(async (_, { targets }) => {
+    if (targets?.includes("null_resource.offer")) db.hasVolume = true;
+    rule("the other deploys need the volume", db.hasVolume);
+    if (targets?.includes(CHECK.address)) db.isChecked = true;
+    if (targets) return;
+    rule("the services are deployed only after the old task has ended", db.task === "ended");
+    db.task = MOVED.task;
+  });
+  await command.parseAsync(["--with-edits"], { from: "user" }).catch((error) => (db.error = error.message));
+  return db;
 }
 
 describe("move-data for a Compose application", () => {
-  it("checks the agents, copies a VOLUME into its folder, and only then deploys", async () => {
-    expect(await stepsFor(LOSS)).toEqual([
-      "targets null_resource.offer",
-      `targets ${CHECK.address}`,
-      "hold db-1",
-      "pack-container 7 /d",
-      "switch data services/db/d",
-      "pause db",
-      "kill\n",
-      "whole stack",
-    ]);
+  it("deploys the service with the data of a VOLUME in its folder", async () => {
+    expect(await moveData([LOSS])).toMatchObject({ ...MOVED, error: undefined });
+  });
+
+  it("lets the task go on if the copy fails", async () => {
+    jest.mocked(unpack).mockRejectedValueOnce(new Error("disk full"));
+
+    expect(await moveData([LOSS])).toEqual({ ...refused("disk full"), hasVolume: true, isChecked: true });
   });
 
   it("stops no service if a later one has several replicas", async () => {
     const web = { ...LOSS, task: "web", formerTask: "web", to: folder("services/web/d") };
 
-    expect(await stepsFor(LOSS, web)).toEqual([expect.stringContaining("web must have one task")]);
+    expect(await moveData([LOSS, web])).toEqual(refused("web must have one task"));
   });
 
   it.each([
-    ["the folder is in use", { to: folder("volumes/logs") }, "would replace that of another mount"],
-    ["the data is in another folder", { from: folder("volumes/old") }, "would no longer find its data"],
+    ["the folder is in use", { to: folder("volumes/logs") }, "another mount"],
+    ["the data is in another folder", { from: folder("volumes/old") }, "no longer find its data"],
   ])("changes nothing if %s", async (_, change, error) => {
-    expect(await stepsFor({ ...LOSS, ...change })).toEqual([expect.stringContaining(error)]);
+    expect(await moveData([{ ...LOSS, ...change }])).toEqual(refused(error));
   });
 });
 
@@ -116,20 +129,19 @@ describe("move-data for a task that gets a volume of its own", () => {
   const own = { ...LOSS, isTask: true, from: { volume: "image-volumes", folder: "services/db/d" } };
 
   it("copies the data from the shared volume", async () => {
-    expect(await stepsFor(own)).toEqual(await stepsFor(LOSS));
+    expect(await moveData([own])).toMatchObject({ ...MOVED, error: undefined });
   });
 
   it("changes nothing if the shared volume would be released first", async () => {
     const address = 'terraform_data.Mesos_Volumes_Kept_1["image-volumes"]';
+    const release = { address, change: { actions: ["delete"] } };
 
-    expect(await stepsWith([{ address, change: { actions: ["delete"] } }], [own])).toEqual([
-      expect.stringContaining('cluster.addVolume("image-volumes")'),
-    ]);
+    expect(await moveData([own], [release])).toEqual(refused('cluster.addVolume("image-volumes")'));
   });
 
   it("changes nothing if the task does not run, as it would then start with an empty volume", async () => {
-    expect(await stepsFor({ ...own, task: "stopped", formerTask: "stopped" })).toEqual([
-      expect.stringContaining("stopped must run"),
-    ]);
+    const stopped = { ...own, task: "stopped", formerTask: "stopped" };
+
+    expect(await moveData([stopped])).toEqual(refused("stopped must run"));
   });
 });

@@ -6,6 +6,7 @@ import { recordChange } from "../../../client/cluster/releases/record";
 import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
 import { progress } from "../../../client/terminal/print";
 import { usersOf, withLateStop } from "../../../client/cluster/volumes/volume-users";
+import { rule } from "./safety-rules";
 
 jest.mock("../../../cli/deploy/machines/machine-stack");
 jest.mock("../../../client/cluster/volumes/snapshots");
@@ -21,38 +22,39 @@ jest.mock("../../../client/terraform/stack-runner", () => ({
   StackRunner: { open: () => ({ withEnvironment: () => ({}) }) },
 }));
 
-/** Restores a volume whose disk `vol-1` Terraform replaces by `vol-2`, and returns the steps. */
-async function stepsOfRestore(
-  snapshot: () => Promise<string>,
-  kept = true,
-  migration?: string,
-): Promise<string[]> {
-  const steps: string[] = [];
-  const step = (name: string) => () => Promise.resolve(void steps.push(name));
-  const cluster = () => {
-    const disk = { id: steps.includes("apply") ? "vol-2" : "vol-1", address: "aws_ebs_volume.a", kept };
-    return Promise.resolve({ migration, volumes: [{ cluster: "shop", name: "db", disk }] });
+/** Restores a volume whose disk `vol-1` Terraform replaces by `vol-2`, and returns the state of its service. */
+async function restoreDisk({ kept = true, migration = undefined as string | undefined, error = "" } = {}) {
+  const db = { disk: "vol-1", runs: true, snapshots: [] as string[] };
+  const cluster = async () => {
+    const disk = { id: db.disk, address: "aws_ebs_volume.a", kept };
+    return { migration, volumes: [{ cluster: "shop", name: "db", disk }] };
   };
   jest.mocked(usersOf).mockResolvedValue(["postgres"]);
-  jest.mocked(makeSnapshot).mockImplementation((_, { id }) => snapshot().finally(step(`snapshot of ${id}`)));
+  jest.mocked(makeSnapshot).mockImplementation(async (_, { id }) => {
+    rule("a snapshot is of the present disk", id === db.disk);
+    rule("no service is down for a snapshot", db.runs);
+    if (error) throw new Error(error);
+    return `snap-${db.snapshots.push(id)}`;
+  });
   jest
     .mocked(withLateStop)
     .mockImplementation((_cluster, _services, _volumes, change) =>
-      change(step("stop")).finally(step("start")),
+      change(async () => void (db.runs = false)).finally(() => (db.runs = true)),
     );
   jest.mocked(machineStack.applyKeepingMachines).mockImplementation(async (_folder, _options, options) => {
     await options?.before?.();
-    steps.push("apply");
+    rule("no service runs while its disk is replaced", !db.runs);
+    db.disk = "vol-2";
   });
   await restore({ cluster } as unknown as DeployedProject, "db", "snap-1", { accept: !kept });
-  return steps;
+  return db;
 }
 
 describe("a restore from a snapshot", () => {
-  const STEPS = ["snapshot of vol-1", "stop", "apply", "start", "snapshot of vol-2"];
+  const RESTORED = { disk: "vol-2", runs: true, snapshots: [] };
 
-  it("saves the old disk before it stops the service, and the restored one last", async () => {
-    expect(await stepsOfRestore(() => Promise.resolve("snap-2"))).toEqual(STEPS);
+  it("saves the old disk, and the newest snapshot is of the restored one", async () => {
+    expect(await restoreDisk()).toEqual({ ...RESTORED, snapshots: ["vol-1", "vol-2"] });
     expect(recordChange).toHaveBeenCalledWith(expect.anything(), {
       action: "restore",
       names: ["postgres"],
@@ -61,21 +63,19 @@ describe("a restore from a snapshot", () => {
   });
 
   it("goes on if these snapshots fail, and asks for a backup", async () => {
-    expect(await stepsOfRestore(() => Promise.reject(new Error("throttled")))).toEqual(STEPS);
-    expect(progress).toHaveBeenCalledWith(
-      expect.stringMatching(/^throttled; .* replaced data, .* backup db$/),
-    );
+    expect(await restoreDisk({ error: "throttled" })).toEqual(RESTORED);
+    expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^throttled;.* backup db$/));
   });
 
   it.each([
     ["due", "restore with it, and then upgrade"],
     ["unfinished", "take it out of your program for that deploy"],
   ])("is refused with another way while the migration is %s", async (migration, fix) => {
-    await expect(stepsOfRestore(() => Promise.resolve("snap-2"), true, migration)).rejects.toThrow(fix);
+    await expect(restoreDisk({ migration })).rejects.toThrow(fix);
   });
 
   it("makes no snapshot of a disk with deleteOnRemoval", async () => {
-    expect(await stepsOfRestore(() => Promise.resolve("snap-2"), false)).toEqual(["stop", "apply", "start"]);
+    expect(await restoreDisk({ kept: false })).toEqual(RESTORED);
   });
 });
 

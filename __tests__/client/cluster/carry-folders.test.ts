@@ -63,9 +63,16 @@ test("an agent's tasks move before its databases stop, as their successors may n
     .mockResolvedValueOnce(volumes as SeenVolume[])
     .mockResolvedValue([]);
   jest.mocked(onEach).mockResolvedValue([{ host: "", status: 0, stdout: "10.0.16.4\n", stderr: "" }]);
-  const requests: string[] = [];
-  answerRequests((request, { address }) => requests.push(`${request} ${address}`));
-  jest.mocked(stopUsers).mockRejectedValue(new Error("stopped here"));
+  const agent = { hasTasks: true, takesTasks: true };
+  answerRequests((request, { address }) => {
+    if (address !== "10.0.16.4") return;
+    if (request === "relieve-agent") agent.hasTasks = agent.takesTasks = false;
+    if (request === "reuse-agent") agent.takesTasks = true;
+  });
+  jest.mocked(stopUsers).mockImplementation(async () => {
+    expect(agent).toEqual({ hasTasks: false, takesTasks: true });
+    throw new Error("stopped here");
+  });
 
   await expect(
     carryFolders({
@@ -75,6 +82,4 @@ test("an agent's tasks move before its databases stop, as their successors may n
       replace: async (_, before) => before?.(),
     }),
   ).rejects.toThrow("stopped here");
-
-  expect(requests).toEqual(["relieve-agent 10.0.16.4", "reuse-agent 10.0.16.4"]);
 });

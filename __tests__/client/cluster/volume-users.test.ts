@@ -26,21 +26,29 @@ it("stops all jobs and services of a volume, waits for their end, and starts the
     volumes,
   }));
   const jobs = [{ job: "import", volumes: site }, { job: "dump", volumes: other }, { job: "mail" }];
-  const steps: string[] = [];
+  const ALL = new Set(["web", "worker", "db", "import", "dump", "mail"]);
+  const running = new Set(ALL);
+  let runningAtWait: Set<string> | undefined;
   jest.mocked(declaredReplicas).mockResolvedValue([...replicas, ...replicas] as unknown as ReplicaStatus[]);
   jest.mocked(askJobs).mockResolvedValue({ jobs: jobs as unknown as JobState[] });
-  jest.mocked(volumeData).mockImplementation(async (_cluster, _host, step) => `${steps.push(step ?? "")}`);
-  answerRequests((request, { name }) => steps.push(`${request} ${name}`));
+  jest.mocked(volumeData).mockImplementation(async (_cluster, _host, step) => {
+    if (step === "await-end") runningAtWait = new Set(running);
+    return "";
+  });
+  answerRequests((request, { name }) => {
+    if (request === "pause") running.delete(name as string);
+    if (request === "resume") running.add(name as string);
+    if (running.has("import") && running.size < ALL.size)
+      throw new Error("a job must not run without its services");
+  });
   const volumes = site as DeployedVolume[];
 
   const services = await usersOf(cluster, volumes);
   await stopUsers(cluster, services, volumes);
-  await startUsers(cluster, services, volumes);
+  expect(runningAtWait).toEqual(new Set(["db", "dump", "mail"]));
 
-  expect(steps).toEqual([
-    ...["pause import", "pause web", "pause worker", "await-end"],
-    ...["resume web", "resume worker", "resume import"],
-  ]);
+  await startUsers(cluster, services, volumes);
+  expect(running).toEqual(ALL);
 });
 
 it.each([

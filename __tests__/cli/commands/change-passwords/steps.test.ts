@@ -10,6 +10,7 @@ import { saveNewSecret } from "../../../../cli/commands/change-passwords/secrets
 import { confirm } from "../../../../cli/deploy/apply";
 import { inSteps, type Steps } from "../../../../cli/deploy/steps";
 import { warn } from "../../../../client/terminal/print";
+import { rule } from "../safety-rules";
 
 jest.mock("../../../../client/cluster/aws-cli");
 jest.mock("../../../../client/cluster/service-control");
@@ -41,21 +42,25 @@ const STATE = [
   },
 ];
 
+const UNCHANGED = { services: "running", stoppedMasters: [] as readonly string[], replaced: [] as string[] };
+const CHANGED = { services: "healthy", stoppedMasters: MASTERS, replaced: [...MASTERS, "record"], error: "" };
+const refused = (error: RegExp) => ({ ...UNCHANGED, error: expect.stringMatching(error) });
+
 /**
- * Returns the steps in their order, and the error. `failing` is a step or a host, and `others` are more changes in the plan.
+ * Returns the state of the cluster, and the error. `failing` is "ask", "aws" or a host, and `others` are more changes in the plan.
  * Only the master `lacking` knows of a replica that is down.
  */
 async function play(
   options: ChangeOptions,
   { failing = "", planned = "new", others = [] as object[], lacking = "" } = {},
 ) {
-  const done: string[] = [];
-  const note = <T>(name: string, result?: T) => {
-    done.push(name);
-    if (name === failing) throw new Error("failed");
-    return result as T;
+  const now = { ...UNCHANGED, secret: "old", questions: 0, refreshedIn: "", error: "" };
+  let toReplace: string[] = [];
+  const ask = async () => {
+    rule("no service is down while the user is asked", now.services === "running");
+    if (failing === "ask") throw new Error("declined");
+    now.questions++;
   };
-  const step = (name: string) => async () => note<undefined>(name);
   const record = {
     address: "terraform_data.record",
     change: { actions: ["no-op"], after: { triggers_replace: planned } },
@@ -66,12 +71,19 @@ async function play(
     path: "s/C",
     signal: new AbortController().signal,
     state: () => STATE,
-    ask: step("ask-again"),
-    apply: step("apply"),
-    plan: (_targets: string[], replaced: string[]) =>
-      note(`plan:${replaced.join().replace(/\w+\./g, "")}`, {
-        plan: { resource_changes: [record, ...others] },
-      }),
+    ask,
+    plan: (_targets: string[], replaced: string[]) => {
+      rule("the secret is saved before a plan depends on it", now.secret === "new" || !!options.keepSecret);
+      toReplace = replaced.map((address) => address.replace(/\w+\./, "")).sort();
+      return { plan: { resource_changes: [record, ...others] } };
+    },
+    apply: async () => {
+      rule(
+        "passwords change only while all is stopped",
+        now.services === "stopped" && now.stoppedMasters.length > 0,
+      );
+      now.replaced = toReplace;
+    },
   };
   jest.mocked(inSteps).mockImplementation((_name, _options, work) => work(steps as unknown as Steps));
   jest
@@ -79,15 +91,28 @@ async function play(
     .mockImplementation(async (_cluster, hosts) =>
       hosts.map((host) => ({ host, status: host === failing ? 255 : 0, stdout: "", stderr: "timed out" })),
     );
-  jest.mocked(confirm).mockImplementation(step("ask"));
-  jest.mocked(saveNewSecret).mockImplementation(() => note("save", "new"));
+  jest.mocked(confirm).mockImplementation(ask);
+  jest.mocked(saveNewSecret).mockImplementation(() => (now.secret = "new"));
   jest.mocked(pause.askWorkloads).mockResolvedValue({ services: ["web"], jobs: [] });
-  jest.mocked(pause.stopWorkloads).mockImplementation(step("stop"));
-  jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => note(`mesos:${masters.join()}`));
-  jest.mocked(pause.startWorkloads).mockImplementation(step("start"));
+  jest.mocked(pause.stopWorkloads).mockImplementation(async () => {
+    rule(
+      "services stop after the plan, and before Mesos",
+      toReplace.length > 0 && now.stoppedMasters.length === 0,
+    );
+    now.services = "stopped";
+  });
+  jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => void (now.stoppedMasters = masters));
+  jest.mocked(pause.startWorkloads).mockImplementation(async () => void (now.services = "started"));
   jest.mocked(roleNote).mockReturnValue([]);
-  jest.mocked(aws).mockImplementation(({ region }) => note(`refresh:${region}`));
-  jest.mocked(becomesHealthy).mockImplementation(async ({ masters }) => note("wait", masters[0] !== lacking));
+  jest.mocked(aws).mockImplementation(({ region }) => {
+    rule("AWS replaces agents only once the new passwords are stored", now.replaced.length > 0);
+    if (failing === "aws") throw new Error("denied");
+    return (now.refreshedIn = String(region));
+  });
+  jest.mocked(becomesHealthy).mockImplementation(async ({ masters }) => {
+    if (now.services === "started") now.services = "healthy";
+    return masters[0] !== lacking;
+  });
   const down = {
     task: "web-2",
     service: "web",
@@ -102,43 +127,46 @@ async function play(
     .mockImplementation(async ({ masters }) => [
       { ...down, unit: masters[0] === lacking ? "active" : "inactive" },
     ]);
-  await changePasswords(options).catch(({ message }: Error) => done.push(`error: ${message}`));
-  return done.join(" ");
+  await changePasswords(options).catch(({ message }: Error) => (now.error = message));
+  return now;
 }
 
 describe("change-passwords", () => {
   afterEach(() => (process.exitCode = undefined));
 
-  it("asks, saves the secret and plans before it stops anything", async () => {
-    expect(await play({})).toBe(
-      "ask save plan:m1,m2,m3,record stop mesos:m1,m2,m3 apply refresh:eu-west-1 start wait",
-    );
-    expect(await play({}, { failing: "ask" })).toBe("ask error: failed");
+  it("gives all machines a new secret, and waits for the services", async () => {
+    expect(await play({})).toEqual({ ...CHANGED, secret: "new", questions: 1, refreshedIn: "eu-west-1" });
+  });
+
+  it("changes nothing if the user declines", async () => {
+    expect(await play({}, { failing: "ask" })).toMatchObject({ ...refused(/declined/), secret: "old" });
   });
 
   it("waits for a replica that the first master does not know, and reports it", async () => {
-    expect(await play({}, { lacking: "m3" })).toMatch(/ start wait wait$/);
+    expect(await play({}, { lacking: "m3" })).toMatchObject(CHANGED);
     expect(warn).toHaveBeenLastCalledWith(expect.stringContaining("not healthy: web;"));
   });
 
   it("leaves the file and the record alone with --keep-secret", async () => {
-    expect(await play({ keepSecret: true })).toMatch(/^ask plan:m1,m2,m3 stop /);
+    expect(await play({ keepSecret: true })).toMatchObject({ ...CHANGED, secret: "old", replaced: MASTERS });
   });
 
   it("refuses a machine that is down, unless it is skipped and most masters are left", async () => {
-    expect(await play({}, { failing: "m2" })).toMatch(
-      /^error: nothing was changed.*\n {2}master-2: timed out$/,
-    );
-    expect(await play({ skip: ["master-2"] }, { failing: "m2" })).toContain(
-      "plan:m1,m3,record stop mesos:m1,m3 apply",
-    );
-    expect(await play({ skip: ["m1", "m2"] })).toBe(
-      "error: --skip must leave most of the masters, got 1 of 3",
-    );
+    const rest = { ...CHANGED, stoppedMasters: ["m1", "m3"], replaced: ["m1", "m3", "record"] };
+
+    expect(await play({}, { failing: "m2" })).toMatchObject({
+      ...refused(/master-2: timed out$/),
+      secret: "old",
+    });
+    expect(await play({ skip: ["master-2"] }, { failing: "m2" })).toMatchObject(rest);
+    expect(await play({ skip: ["m1", "m2"] })).toMatchObject({
+      ...refused(/^--skip .* 1 of 3/),
+      secret: "old",
+    });
   });
 
   it("stops nothing if another variable would keep the old secret", async () => {
-    expect(await play({}, { planned: "old" })).toContain("record error: another file of variables");
+    expect(await play({}, { planned: "old" })).toMatchObject(refused(/another file of variables/));
   });
 
   it("asks again for other changes, and removes no machine", async () => {
@@ -146,12 +174,12 @@ describe("change-passwords", () => {
       others: [{ address: "aws_instance.A", change: { actions: [action] } }],
     });
 
-    expect(await play({}, machine("update"))).toContain("record ask-again stop");
-    expect(await play({}, machine("delete"))).toContain("record error: the program also removes");
+    expect(await play({}, machine("update"))).toMatchObject({ ...CHANGED, questions: 2 });
+    expect(await play({}, machine("delete"))).toMatchObject(refused(/also removes/));
   });
 
   it("starts the services and exits with 1 if AWS does not replace the agents of a group", async () => {
-    expect(await play({}, { failing: "refresh:eu-west-1" })).toMatch(/ start$/);
+    expect(await play({}, { failing: "aws" })).toMatchObject({ ...CHANGED, services: "started" });
     expect(process.exitCode).toBe(1);
   });
 });

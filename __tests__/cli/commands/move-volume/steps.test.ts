@@ -7,6 +7,7 @@ import { type MoveOptions, moveVolumes } from "../../../../cli/commands/move-vol
 import { type Move, movesOf } from "../../../../cli/commands/move-volume/rules";
 import { inSteps, type Steps } from "../../../../cli/deploy/steps";
 import { print, progress } from "../../../../client/terminal/print";
+import { rule } from "../safety-rules";
 
 jest.mock("../../../../client/cluster/ssh/run");
 jest.mock("../../../../client/cluster/volumes/snapshots");
@@ -19,11 +20,17 @@ jest.mock("../../../../cli/commands/move-volume/rules");
 jest.mock("../../../../cli/deploy/steps", () => ({ inSteps: jest.fn() }));
 jest.mock("../../../../client/terminal/print");
 
-/** Moves a volume, and returns the steps in their order. `failing` is the step that fails. */
-async function play(way: Move["way"], failing = "", options: MoveOptions = {}): Promise<string> {
-  const done: string[] = [];
-  const step = (name: string) => async () => {
-    done.push(name);
+const UNMOVED = { runsOn: "old", newData: "none", areOthersDeployed: false };
+const MOVED = { runsOn: "new", newData: "complete", areOthersDeployed: true, error: "" };
+
+/** Moves a volume, and returns the state of its service. The step `failing` fails after it has had its effect. */
+async function play(way: Move["way"], failing = "", options: MoveOptions = {}) {
+  const db = { ...UNMOVED, snapshots: [] as string[], error: "" };
+  let [isConfirmed, copied] = [false, "none"];
+  const oldData = () => (db.runsOn === "old" ? "partial" : "complete");
+  const step = (name: string, effect: () => unknown) => async () => {
+    rule("nothing changes before the user confirms", isConfirmed || name === "ask");
+    effect();
     if (name === failing) throw new Error(name);
   };
   const from = {
@@ -41,43 +48,63 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}): 
     state: () => [],
     clusterAfter: () => ({ volumes: [{ ...from, host: "new" }] }),
     clusterNow: () => ({ volumes: [{ ...from, host: "new" }] }),
-    ask: step("ask"),
-    deployOthers: step("others"),
+    ask: step("ask", () => (isConfirmed = failing !== "ask")),
+    deployOthers: step("others", () => (db.areOthersDeployed = db.runsOn === "new")),
     plan: () => ({ source: JSON.parse(process.env.TF_VAR_mesos_volume_sources ?? "")["a/db"] }),
-    apply: ({ source }: { source: string }) => step(`apply${source && `:${source}`}`)(),
+    apply: async ({ source }: { source: string }) => {
+      rule("the service stops before its volume moves", db.runsOn !== "old" || failing === "login");
+      await step("apply", () => (db.newData = way === "attach" ? oldData() : source || db.newData))();
+      db.runsOn = "new";
+    },
   };
   jest.mocked(inSteps).mockImplementation((_name, _options, work) => work(steps as unknown as Steps));
   jest.mocked(movesOf).mockReturnValue([{ from, to: "new", way } as Move]);
   const answer = { host: "old", stdout: "db ok 1 1 failed 1700000000\n", stderr: "" };
   jest.mocked(onEach).mockResolvedValue([{ ...answer, status: failing === "login" ? 255 : 0 }]);
   jest.mocked(usersOf).mockResolvedValue(["db"]);
-  jest.mocked(stopUsers).mockImplementation(step("stop"));
-  jest.mocked(startUsers).mockImplementation(step("start"));
-  jest.mocked(makeSnapshot).mockImplementation(() => {
-    const name = done.includes("stop") ? "last" : "early";
-    return step(name)().then(() => name);
+  jest.mocked(stopUsers).mockImplementation(step("stop", () => (db.runsOn = "none")));
+  jest.mocked(startUsers).mockImplementation(async () => {
+    rule("the service returns to the old agent only if the new one has no data", db.newData === "none");
+    db.runsOn = "old";
   });
-  for (const name of ["copy", "switch", "undo"] as const)
-    jest.mocked(FolderCopy.prototype[name]).mockImplementation(step(name));
-  await moveVolumes(options).catch(() => done.push("FAILS"));
-  return done.join(" ");
+  jest.mocked(makeSnapshot).mockImplementation(async () => {
+    await step(`${oldData()} snapshot`, () => db.snapshots.push(oldData()))();
+    return oldData();
+  });
+  const folder = jest.mocked(FolderCopy.prototype);
+  folder.copy.mockImplementation(step("copy", () => (copied = oldData())));
+  folder.switch.mockImplementation(step("switch", () => (db.newData = copied)));
+  folder.undo.mockImplementation(step("undo", () => (db.newData = "none")));
+  await moveVolumes(options).catch(({ message }: Error) => (db.error = message));
+  return db;
 }
 
 describe("move-volume", () => {
   it.each([
-    ["copy", "", "ask stop copy switch apply others"],
-    ["copy", "login", "FAILS"],
-    ["copy", "ask", "ask FAILS"],
-    ["copy", "copy", "ask stop copy undo start FAILS"],
-    ["copy", "switch", "ask stop copy switch undo start FAILS"],
-    // A task may have written to the copy by then.
-    ["copy", "apply", "ask stop copy switch apply FAILS"],
-    ["attach", "", "ask stop apply others"],
-    ["snapshot", "", "ask early stop last apply:last others"],
-    ["snapshot", "early", "ask early FAILS"],
-    ["snapshot", "last", "ask early stop last start FAILS"],
-  ] as const)("by %s, with a failure in '%s', takes the steps: %s", async (way, failing, steps) => {
-    expect(await play(way, failing)).toBe(steps);
+    ["copy", []],
+    ["attach", []],
+    // The first snapshot, while the service runs, makes the second one fast.
+    ["snapshot", ["partial", "complete"]],
+  ] as const)("by %s runs the service on the new agent with all its data", async (way, snapshots) => {
+    expect(await play(way)).toEqual({ ...MOVED, snapshots });
+  });
+
+  it.each([
+    ["copy", "ask"],
+    ["copy", "copy"],
+    ["copy", "switch"],
+    ["snapshot", "partial snapshot"],
+    ["snapshot", "complete snapshot"],
+  ] as const)("by %s leaves the service on the old agent after a failure in: %s", async (way, error) => {
+    expect(await play(way, error)).toMatchObject({ ...UNMOVED, error });
+  });
+
+  it("keeps the copy after a failed apply, as a task may have written to it", async () => {
+    expect(await play("copy", "apply")).toMatchObject({
+      runsOn: "none",
+      newData: "complete",
+      error: "apply",
+    });
   });
 
   it.each([
@@ -110,8 +137,11 @@ describe("move-volume", () => {
   });
 
   it("lets only a folder start empty, and only if its agent does not answer", async () => {
-    expect(await play("copy", "login", { startEmpty: true })).toBe("ask apply others");
-    expect(await play("copy", "", { startEmpty: true })).toContain("copy");
-    expect(await play("snapshot", "login", { startEmpty: true })).toBe("FAILS");
+    const refused = { ...UNMOVED, error: expect.stringContaining("old does not answer") };
+
+    expect(await play("copy", "login", { startEmpty: true })).toMatchObject({ ...MOVED, newData: "none" });
+    expect(await play("copy", "", { startEmpty: true })).toMatchObject(MOVED);
+    expect(await play("copy", "login")).toMatchObject(refused);
+    expect(await play("snapshot", "login", { startEmpty: true })).toMatchObject(refused);
   });
 });
