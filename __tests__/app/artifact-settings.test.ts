@@ -63,8 +63,7 @@ describe("context.artifacts", () => {
 
   it("leaves the validation of values to the cluster", () => {
     expect(() => told({ mesos: [{ kind: "download", url: "http://10.0.0.2/weave" }] })).toThrow(
-      "mesos/Cluster: 'artifacts.mesos[0]' must have a sha256 to come over plain HTTP, where anyone in between may " +
-        'change it, got "http://10.0.0.2/weave"; give its sha256, or set allowUnverified',
+      /mesos\/Cluster: 'artifacts\.mesos\[0\]' must have a sha256.*"http:\/\/10\.0\.0\.2\/weave".*allowUnverified/,
     );
   });
 

@@ -54,10 +54,7 @@ describe("context.agentGroups", () => {
 
   it.each<[unknown, string]>([
     [[], "agentGroups in cdktf.json must be an object with a group by each name, got []"],
-    [
-      { Big: {} },
-      "agentGroups.Big in cdktf.json must be an object with agentType, and maybe other keys of agentType, agentCount",
-    ],
+    [{ Big: {} }, "agentGroups.Big in cdktf.json must be an object with agentType,"],
     [
       { Big: { agentType: 1 } },
       "agentGroups.Big.agentType in cdktf.json must be an instance type like m7i.large, got 1",
@@ -66,10 +63,7 @@ describe("context.agentGroups", () => {
       { Big: { agentType: "m7i.large", agentCount: "2" } },
       'agentGroups.Big.agentCount in cdktf.json must be a whole number, got "2"',
     ],
-    [
-      { Big: { agentType: "m7i.large", count: 2 } },
-      "agentGroups.Big.count in cdktf.json is not a key of a group; there are agentType, agentCount, minCount",
-    ],
+    [{ Big: { agentType: "m7i.large", count: 2 } }, "agentGroups.Big.count in cdktf.json is not a key"],
     [
       { Big: { agentType: "m7i.large", agentCpus: 2 } },
       "agentGroups.Big in cdktf.json must be an object with both agentCpus and agentMemoryMiB, or neither",

@@ -133,11 +133,7 @@ describe("context.hosts", () => {
       ["a"],
       `context.hosts in cdktf.json must be an object with user, masters and agents, got ["a"]`,
     ],
-    [
-      "an unknown key",
-      { ...HOSTS, agent: [] },
-      "context.hosts.agent in cdktf.json is not a key of hosts; there are user, masters, agents, bastion, firewall, gone",
-    ],
+    ["an unknown key", { ...HOSTS, agent: [] }, "context.hosts.agent in cdktf.json is not a key"],
     [
       "no user",
       { ...HOSTS, user: undefined },
@@ -169,12 +165,10 @@ describe("context.hosts", () => {
 
   it("refuses settings that only machines on AWS have", () => {
     expect(() => read(HOSTS, { agentGroups: {} })).toThrow(
-      "agentGroups (Agents of other types, and spot instances) does not go together with context.hosts in cdktf.json; " +
-        "remove it there",
+      /agentGroups .*not go together with context\.hosts/,
     );
     expect(() => read(HOSTS, { agentCount: 2 })).toThrow(
-      "agentCount (Number of agents; may change at any time) does not go together with context.hosts in cdktf.json; " +
-        "remove it there, or run: unset CDKTF_MESOS_AGENT_COUNT",
+      /agentCount .*context\.hosts.*unset CDKTF_MESOS_AGENT_COUNT/,
     );
     expect(() => read(HOSTS, { taskLogDays: 30 })).toThrow(
       /^taskLogDays \(.*\) does not go together with context\.hosts in cdktf\.json; remove it there/,

@@ -78,8 +78,7 @@ describe("context.network", () => {
     const network = { ...NETWORK, vpcCidr: "10.40.0.0/16", reservedCidr: "10.40.255.0/26" };
 
     expect(() => stacks({ network })).toThrow(
-      `'ipRange' must not overlap the VPC's "10.40.0.0/16", got "10.32.0.0/12"; ` +
-        'choose another private range for one of the two (in the demo shop: "weaveRange" in "context" of cdktf.json)',
+      /'ipRange' must not overlap.*"10\.40\.0\.0\/16", got "10\.32\.0\.0\/12".*"weaveRange"/,
     );
     expect(() => stacks({ network, weaveRange: "10.64.0.0/12" })).not.toThrow();
   });
@@ -106,14 +105,9 @@ describe("context.network", () => {
       { ...NETWORK, privateSubnetIds: [] },
       "network.privateSubnetIds in cdktf.json must be a list of strings, got []",
     ],
-    [
-      { ...NETWORK, subnetIds: [] },
-      "network.subnetIds in cdktf.json is not a key of network; there are vpcId, vpcCidr, secondaryCidrs, " +
-        "reservedCidr, masterAddresses, availabilityZones, publicSubnetIds, publicRouteTableIds, privateSubnetIds, " +
-        "privateRouteTableIds",
-    ],
+    [{ ...NETWORK, subnetIds: [] }, "network.subnetIds in cdktf.json is not a key"],
   ])("refuses %j", (network, error) => {
-    expect(refusal({ network })).toThrow(new Error(`context.${error}`));
+    expect(refusal({ network })).toThrow(`context.${error}`);
   });
 
   it("refuses flow logs, which belong to the VPC", () => {

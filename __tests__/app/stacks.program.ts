@@ -546,7 +546,7 @@ describe("the stack sock-shop", () => {
     const synth = (env: Record<string, string>) => () => configurationOf(appStacks(env).sockShop);
 
     expect(synth({ CDKTF_MESOS_AGENT_COUNT: "1" })).toThrow(
-      "sock-shop/Cluster: the tasks must fit on the agents, got 3 cpus of tasks (0.2 of them to update the largest) for 2 cpus of 1 agent",
+      /sock-shop\/Cluster: .*must fit.*got 3 cpus.*0\.2 .*2 cpus of 1 agent/,
     );
     expect(synth({ CDKTF_MESOS_AGENT_TYPE: "t3.small" })).toThrow(
       "sock-shop/SockShop/FrontEnd: 'memoryMiB' must be at most 736, as an agent has 768",

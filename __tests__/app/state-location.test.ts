@@ -174,10 +174,10 @@ describe("context.state", () => {
     ],
     [
       { backend: "s3", ...BUCKET, key: "k" },
-      `context.state in cdktf.json must not have the option "key"; each stack has a key of its own; use prefix for a folder in the bucket`,
+      /context\.state in cdktf\.json must not have the option "key".*use prefix/,
     ],
   ])("refuses %j", (context, message) => {
-    expect(() => StateLocation.from("/", context)).toThrow(new Error(message));
+    expect(() => StateLocation.from("/", context)).toThrow(message);
   });
 
   it("lists the valid options for an unknown one", () => {

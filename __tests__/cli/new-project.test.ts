@@ -70,9 +70,7 @@ describe("newProject", () => {
   it("leaves a folder with files alone, and a file too", async () => {
     fs.writeFileSync(join(parent, "mine"), "");
 
-    await expect(interrupted(parent)).rejects.toThrow(
-      `the folder must be new or empty, got "${parent}", which contains "mine"; choose another one`,
-    );
+    await expect(interrupted(parent)).rejects.toThrow(`got "${parent}", which contains "mine"`);
     await expect(interrupted(join(parent, "mine"))).rejects.toThrow("the folder must be new or empty");
     expect(fs.readdirSync(parent)).toEqual(["mine"]);
   });

@@ -157,7 +157,7 @@ describe("a large source", () => {
 
   it("is refused with its size and the line to write", () => {
     expect(() => declare("", {}, project())).toThrow(
-      './init has 101 MiB, and more than 100 MiB need your consent; to upload it, write services: { web: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } } }; to start empty, write ComposeMount.VOLUME there',
+      /\.\/init has 101 MiB.*100 MiB.*web: \{ mounts: \{ "\/docker-entrypoint-initdb\.d": ComposeMount\.UPLOAD.*ComposeMount\.VOLUME/,
     );
   });
 

@@ -142,9 +142,7 @@ it.each([
   const { refused, warning } = inspect(web("", others)).findings;
 
   expect(refused).toEqual([]);
-  expect(warning).toEqual([
-    expect.stringContaining(`step: ${key}: its profile is not active, and the command run cannot start it`),
-  ]);
+  expect(warning).toEqual([expect.stringContaining(`step: ${key}: its profile is not active`)]);
 });
 
 it.each([

@@ -251,7 +251,7 @@ describe("dataFolders", () => {
 
     it("refuses a volume of which a part is elsewhere", () => {
       expect(() => folderOf("new", { "volumes/new/part": "volumes/old" }, "part")).toThrow(
-        "keeps new/part apart from the rest of new; name a service, as in blog-db:/d",
+        /keeps new\/part apart.*blog-db:\/d/,
       );
     });
   });

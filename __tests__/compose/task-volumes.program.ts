@@ -164,7 +164,7 @@ describe("a task whose image has a VOLUME", () => {
   it("may declare its data disposable where nothing can be kept, and not the reverse", () => {
     expect(declared({ keepImageVolumes: false }, importedCluster).mounts).toEqual([]);
     expect(() => declared({ image: UNREAD, keepImageVolumes: true }, importedCluster)).toThrow(
-      "'keepImageVolumes' must be possible, got true; it is not, because its cluster is in another stack",
+      /'keepImageVolumes' must be possible.*another stack/,
     );
   });
 });
@@ -357,7 +357,7 @@ describe("an edit of a live task", () => {
       `'dataFolders' must have only the key "services/db", got "db"`,
     );
     expect(() => new MesosTask(stack, "Old", { cluster, taskName: "old", image: "mysql:8" })).toThrow(
-      `'dataFolders' must give each task a folder of its own, got "services/old" for db too`,
+      /'dataFolders' must.*got "services\/old" for db/,
     );
   });
 

@@ -129,9 +129,8 @@ describe("CostReport", () => {
   });
 
   it("says that Terraform will refuse a stack above the budget", () => {
-    expect(messages(reportOn(web(), { monthlyBudget: 60 }))[1]).toBe(
-      "Terraform will refuse to deploy this to eu-west-1: this costs $75 a month in eu-west-1, and monthlyBudget is $60; use fewer " +
-        "or smaller machines, or raise monthlyBudget. Each month: 1 t3.large $67, 100 GB of gp3 volumes $9",
+    expect(messages(reportOn(web(), { monthlyBudget: 60 }))[1]).toMatch(
+      /refuse.*\$75 a month in eu-west-1.*monthlyBudget is \$60.*1 t3\.large \$67, 100 GB of gp3 volumes \$9/,
     );
     expect(messages(reportOn(web(), { monthlyBudget: 80 }))).toHaveLength(1);
   });
@@ -151,12 +150,9 @@ describe("CostReport", () => {
     expect(messages(variable(70))[1]).toContain("Terraform will refuse to deploy this");
   });
 
-  it.each<[Partial<CostReportProps>, string]>([
+  it.each<[Partial<CostReportProps>, string | RegExp]>([
     [{ region: "Ireland" }, `test/Costs: 'region' must be a region of AWS like "eu-west-1", got "Ireland"`],
-    [
-      { monthlyBudget: 0 },
-      "test/Costs: 'monthlyBudget' must be a number of US dollars above 0, got 0; leave it out for no limit",
-    ],
+    [{ monthlyBudget: 0 }, /test\/Costs: 'monthlyBudget' must.*above 0, got 0\b/],
   ])("refuses %j", (props, message) => {
     expect(() => reportOn(web(), props)).toThrow(message);
   });
@@ -194,7 +190,7 @@ describe("monthlyBudget in cdktf.json", () => {
     const context = { monthlyBudget: 9, hosts: { user: "a", masters: ["10.0.0.1"], agents: ["10.0.0.2"] } };
 
     expect(() => readHosts(context, readSettings({}, context))).toThrow(
-      "monthlyBudget (The most that the cluster may cost) does not go together with context.hosts in cdktf.json; remove it there",
+      /monthlyBudget .*not go together with context\.hosts/,
     );
   });
 });

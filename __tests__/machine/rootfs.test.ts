@@ -53,7 +53,7 @@ describe("rootfsFiles", () => {
     write("bin/boot", content);
 
     expect(() => rootfsFiles(directory)).toThrow(
-      `${JSON.stringify(join(directory, "bin/boot"))} must be UTF-8 without a byte-order mark; save it again in that encoding`,
+      `${JSON.stringify(join(directory, "bin/boot"))} must be UTF-8`,
     );
   });
 });

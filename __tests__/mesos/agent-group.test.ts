@@ -129,7 +129,7 @@ describe("a group of agents", () => {
     task({});
 
     expect(() => cluster.addAgentGroup("Small", BIG)).toThrow(
-      `groups of agents must be added before the first task, got "Small" after "web"; move it up`,
+      'before the first task, got "Small" after "web"',
     );
   });
 

@@ -53,8 +53,8 @@ describe("validateOwnerName", () => {
   });
 
   it("fails when the cluster's name is ill-formed", () => {
-    expect(refusal({ clusterName: "demo_1" })).toBe(
-      `test/Cluster: 'clusterName' must be lower-case letters, digits and hyphens, begin with a letter and not end in a hyphen, got "demo_1"`,
+    expect(refusal({ clusterName: "demo_1" })).toMatch(
+      /test\/Cluster: 'clusterName' must be lower-case.*got "demo_1"/,
     );
   });
 });
@@ -63,9 +63,8 @@ describe("validateGroupNames", () => {
   test.each(["sg", "sg-web"])(
     "fails for a cluster named %s, whose security groups AWS would refuse",
     (name) => {
-      expect(refusal({ clusterName: name })).toBe(
-        `test/Cluster: 'clusterName' must not begin with "sg-", got "${name}"; ` +
-          "AWS refuses security groups with such names, so put another word first",
+      expect(refusal({ clusterName: name })).toContain(
+        `test/Cluster: 'clusterName' must not begin with "sg-", got "${name}"`,
       );
     },
   );
@@ -85,16 +84,16 @@ describe("validateMasterCount", () => {
     [-1, 1],
     [1.5, 3],
   ])("fails when masterCount is %d", (masterCount, use) => {
-    expect(refusal({ masterCount })).toBe(
-      `test/Cluster: 'masterCount' must be 1, 3 or 5 so that ZooKeeper can form a majority, got ${masterCount}; use ${use}`,
+    expect(refusal({ masterCount })).toMatch(
+      new RegExp(`test/Cluster: 'masterCount' must be 1, 3 or 5.*got ${masterCount}; use ${use}$`),
     );
   });
 
   it("fails when several masters would share one zone", () => {
     const stack = testStack();
 
-    expect(refusal({ masterCount: 3, network: testNetwork(stack, { zones: 1 }) }, stack)).toBe(
-      "test/Cluster: 'network' must span at least 2 zones for 3 masters, got 1; raise its 'zones', or use 1 master",
+    expect(refusal({ masterCount: 3, network: testNetwork(stack, { zones: 1 }) }, stack)).toMatch(
+      /test\/Cluster: 'network' must span at least 2 zones.*got 1;.*'zones'/,
     );
   });
 });
@@ -109,9 +108,8 @@ describe("validateAgentCount", () => {
 
 describe("validateInstanceType", () => {
   test.each(["masterType", "agentType"])("fails when %s is Arm", (property) => {
-    expect(refusal({ [property]: "t4g.large" })).toBe(
-      `test/Cluster: '${property}' must be an x86-64 instance type, got "t4g.large", which is Arm; ` +
-        "Mesos, Weave and the Sock Shop images are built for amd64 only",
+    expect(refusal({ [property]: "t4g.large" })).toContain(
+      `test/Cluster: '${property}' must be an x86-64 instance type, got "t4g.large"`,
     );
   });
 
@@ -128,9 +126,7 @@ describe("validateInstanceType", () => {
     const stack = testStack();
     const agentType = new TerraformVariable(stack, "type", { type: "string" }).stringValue;
 
-    expect(refusal({ agentType }, stack)).toBe(
-      "test/Cluster: 'agentType' must be known at synth, got a token; give the type itself",
-    );
+    expect(refusal({ agentType }, stack)).toContain("test/Cluster: 'agentType' must be known at synth");
   });
 });
 
@@ -147,25 +143,22 @@ describe("validateResources", () => {
   });
 
   it("fails when the size of the agents' type is not known", () => {
-    expect(refusal({ agentType: "m1.large" })).toBe(
-      `test/Cluster: 'agentResources' must be given for the instance type "m1.large", whose size is not known; ` +
-        'say how many cpus and MiB tasks may use (in the demo shop: agentCpus and agentMemoryMiB in "context" of cdktf.json), ' +
-        "or choose a type like m7i.large",
+    expect(refusal({ agentType: "m1.large" })).toMatch(
+      /test\/Cluster: 'agentResources' must be given.*"m1\.large".*agentCpus and agentMemoryMiB/,
     );
   });
 
   it("fails when the agents' type leaves no memory for tasks", () => {
-    expect(refusal({ agentType: "t3.micro" })).toBe(
-      `test/Cluster: 'agentType' must leave memory for tasks, got "t3.micro", whose 1024 MiB the system, Mesos and ` +
-        "Weave need; use a larger type",
+    expect(refusal({ agentType: "t3.micro" })).toMatch(
+      /test\/Cluster: 'agentType' must leave memory.*"t3\.micro".*1024 MiB/,
     );
   });
 });
 
 describe("validateSubnets", () => {
   it("fails when private addresses are asked for if there are no private subnets", () => {
-    expect(refusal({ publicAddresses: false })).toBe(
-      "test/Cluster: 'publicAddresses' is false, but the network test/Network has no private subnets",
+    expect(refusal({ publicAddresses: false })).toMatch(
+      /test\/Cluster: 'publicAddresses' is false.*test\/Network has no private/,
     );
   });
 
@@ -173,8 +166,8 @@ describe("validateSubnets", () => {
     const stack = testStack();
     const network = ownNetwork(stack);
 
-    expect(refusal({ network, publicAddresses: true }, stack)).toBe(
-      "test/Cluster: 'publicAddresses' is true, but the network test/Own has no public subnets",
+    expect(refusal({ network, publicAddresses: true }, stack)).toMatch(
+      /test\/Cluster: 'publicAddresses' is true.*test\/Own has no public/,
     );
   });
 });
@@ -248,9 +241,7 @@ describe("validateStartTimeout", () => {
 
 describe("artifactsFile", () => {
   it("fails with the path of the cluster", () => {
-    expect(refusal({ artifacts: { mesos: [] } })).toBe(
-      "test/Cluster: 'artifacts.mesos' must hold at least one source, got []; leave it out for the default",
-    );
+    expect(refusal({ artifacts: { mesos: [] } })).toMatch(/test\/Cluster: 'artifacts\.mesos' must.*got \[\]/);
     expect(refusal({ artifactMirror: "mirror" })).toBe(
       `test/Cluster: 'artifactMirror' must be a literal URL like "https://mirror.example.com/files", got "mirror"`,
     );

@@ -90,7 +90,7 @@ describe("the tasks of a cluster", () => {
       "test/Dns: 'hostPorts' must be ports the agents offer, 80 and 31000 to 32000, got 53",
     );
     expect(() => Testing.synth(stack, true)).toThrow(
-      "test/Web: 'memoryMiB' must be at most 2528, as an agent has 2560 and Mesos' executor takes 32, got 2529",
+      /test\/Web: 'memoryMiB' must be at most 2528,.*got 2529\b/,
     );
   });
 

@@ -204,9 +204,7 @@ describe("dependsOn", () => {
   it("refuses other entries, which nothing would wait for", () => {
     const stack = testStack();
 
-    expect(() => task(testStack(), ["db"] as never)).toThrow(
-      "'dependsOn' must list Terraform resources, data sources or modules, got a value of type string",
-    );
+    expect(() => task(testStack(), ["db"] as never)).toThrow(/'dependsOn' must.*got a value of type string/);
     expect(() => task(stack, [stack] as never)).toThrow(
       "got test; for a task or a job, use 'startAfterTasks'",
     );

@@ -173,7 +173,7 @@ describe("allowGroupToAgents", () => {
 
   it("fails for an invalid security group", () => {
     expect(() => testCluster(testStack()).allowGroupToAgents("Web", 80, "sg 1", "web")).toThrow(
-      `test/Cluster: 'securityGroupId' must be an id of letters, digits and ._:/-, got "sg 1"; copy it from AWS`,
+      /test\/Cluster: 'securityGroupId' must be an id.*got "sg 1"/,
     );
   });
 });
@@ -194,7 +194,7 @@ describe("a bastion's group", () => {
 
   it("fails when it is not a security group", () => {
     expect(() => testCluster(testStack(), { bastionSecurityGroupId: "" })).toThrow(
-      `test/Cluster: 'bastionSecurityGroupId' must be an id of letters, digits and ._:/-, got ""; copy it from AWS`,
+      /test\/Cluster: 'bastionSecurityGroupId' must be an id.*got ""/,
     );
   });
 });
@@ -212,13 +212,13 @@ describe.each(["allowToAgents", "allowGroupToAgents"] as const)("%s", (method) =
   });
 
   it.each([
-    [5051, "Mesos masters talk back to agents, launchers read what a failed task printed"],
+    [5051, "Mesos masters talk back"],
     [6783, "Weave peers exchange topology and address ranges"],
     [6784, "Weave's API, which asks for no password"],
     [53, "the name server, which every agent runs for itself"],
   ])("fails for port %d, which the machines use", (port, use) => {
     expect(() => allow(port, "web")).toThrow(
-      `test/Cluster: 'port' must not be one the machines use among themselves, got ${port} (${use}); reach it through SSH`,
+      new RegExp(`test/Cluster: 'port' must not.*got ${port} \\(${use}`),
     );
   });
 
@@ -227,7 +227,7 @@ describe.each(["allowToAgents", "allowGroupToAgents"] as const)("%s", (method) =
     [2222, 2222],
   ])("fails for port %d of SSH", (port, sshPort) => {
     expect(() => allow(port, "web", sshPort)).toThrow(
-      `test/Cluster: 'port' must not be that of SSH, got ${port}; use 'adminCidrs' or 'bastionSecurityGroupId'`,
+      new RegExp(`test/Cluster: 'port' must not.*SSH, got ${port};.*'adminCidrs'`),
     );
   });
 

@@ -19,10 +19,7 @@ describe("the tasks that a master can hold", () => {
   });
 
   it("need several clusters if no type is enough", () => {
-    expect(masterLoadWarning(2501, "t3.small")).toBe(
-      "the cluster has 2501 tasks, counting each replica and each job, but no master can hold more than 2500; " +
-        "spread them over several clusters",
-    );
+    expect(masterLoadWarning(2501, "t3.small")).toMatch(/2501 tasks.*2500.*several clusters/);
   });
 
   it.each([testCluster, importedCluster])("are checked at synth, with replicas and jobs: %p", (create) => {

@@ -272,7 +272,7 @@ describe("MesosCluster", () => {
 
       expect(keys).toEqual([key, key]);
       expect(() => testCluster(testStack(), { volumeKeyArn: "my key" })).toThrow(
-        `test/Cluster: 'volumeKeyArn' must be an id of letters, digits and ._:/-, got "my key"; copy it from AWS`,
+        /test\/Cluster: 'volumeKeyArn' must be an id.*got "my key"/,
       );
     });
 

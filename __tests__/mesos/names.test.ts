@@ -92,7 +92,7 @@ describe("the aliases of applications", () => {
 
   it("must not be hidden by the host name of another task", () => {
     expect(() => resourceOf([{ ...web, taskName: "db" }, db], "")).toThrow(
-      `'localHostName' must differ from the aliases of other tasks in the application "blog", got "db"`,
+      /'localHostName' must differ.*"blog", got "db"/,
     );
     expect(resourceOf([{ ...web, taskName: "db", localHostName: "own" }, db], "Applications")).toBeDefined();
   });

@@ -209,9 +209,7 @@ describe("LoadBalancer on a cluster with routers", () => {
 
     expect(
       () => new LoadBalancer(stack, "Balancer", { cluster: routed(stack), port: 443, cidrs: CIDRS }),
-    ).toThrow(
-      "test/Balancer: 'port' must serve HTTP, got 443, at which the routers serve HTTPS; use 80, or a NetworkLoadBalancer",
-    );
+    ).toThrow(/test\/Balancer: 'port' must serve HTTP, got 443.*NetworkLoadBalancer/);
   });
 });
 

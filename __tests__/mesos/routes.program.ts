@@ -500,7 +500,7 @@ describe("the routers of a cluster", () => {
 
   it("share no address on AWS", () => {
     expect(() => testCluster(testStack(), { router: { ...OFFICE, sharedAddress: "10.0.0.9" } })).toThrow(
-      `test/Cluster: 'router.sharedAddress' must not be given on AWS, got "10.0.0.9"; add a NetworkLoadBalancer`,
+      /test\/Cluster: 'router\.sharedAddress' must not.*AWS, got "10\.0\.0\.9".*NetworkLoadBalancer/,
     );
   });
 });

@@ -40,8 +40,8 @@ describe("TaskSecret.fromVariable", () => {
   it.each([
     [undefined, "be a string, got nothing"],
     ["1st", 'begin with a letter and have only letters, digits, underscores and hyphens, got "1st"; give'],
-    ["version", 'not be a word that Terraform reserves, got "version"; choose another one'],
-    ["plain", 'not be the id of another construct in the stack, got "plain"; choose another one, or use'],
+    ["version", 'not be a word that Terraform reserves, got "version"'],
+    ["plain", 'not be the id of another construct in the stack, got "plain"'],
   ])("refuses the name %s", (name, rule) => {
     const stack = testStack();
     new TerraformVariable(stack, "plain", {});

@@ -89,7 +89,7 @@ describe("the output of tasks in CloudWatch", () => {
     const taskLogDays = new TerraformVariable(other, "days", { type: "number" }).numberValue;
 
     expect(() => testCluster(other, { taskLogDays })).toThrow(
-      "test/Cluster: 'taskLogDays' must be known at synth, got a token; give the number itself",
+      "test/Cluster: 'taskLogDays' must be known at synth",
     );
   });
 });

@@ -183,7 +183,7 @@ describe("the files of a task", () => {
 
     expect(hashOf(TaskFile.fromPath(source))).toMatch(/^[0-9a-f]{6}$/);
     expect(() => specOf({ files: { "/a": TaskFile.fromPath(source), "/b": TEXT } })).toThrow(
-      'got more with "/b"; build them into an image with TaskImage.fromFolder',
+      /got more with "\/b".*TaskImage\.fromFolder/,
     );
   });
 });

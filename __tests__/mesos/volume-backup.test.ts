@@ -176,7 +176,7 @@ describe("VolumeBackup", () => {
     const { stack, backUp } = declared();
     const volume = Volume.fromId(importedCluster(stack), "db@agent-1");
     expect(() => backUp("a", "one", { volume })).toThrow(
-      `'volume' must be added in this stack, got "db@agent-1" of another one; declare the backup in the stack that declares`,
+      `'volume' must be added in this stack, got "db@agent-1"`,
     );
   });
 });

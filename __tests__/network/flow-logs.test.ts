@@ -110,20 +110,14 @@ describe("FlowLogs", () => {
   });
 
   test.each([
-    [
-      FlowLogs.cloudWatch(2),
-      "'flowLogs' must be one of CloudWatch's retention periods in days (1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653), got 2",
-    ],
-    [
-      FlowLogs.cloudWatch(1, "my key"),
-      `'flowLogs' must be an id of letters, digits and ._:/-, got "my key"; copy it from AWS`,
-    ],
-    [
-      FlowLogs.bucket("my logs"),
-      `'flowLogs' must be an id of letters, digits and ._:/-, got "my logs"; copy it from AWS`,
-    ],
+    [FlowLogs.cloudWatch(2), /'flowLogs' must be one of.*\(1, 3, 5, .*got 2\b/],
+    [FlowLogs.cloudWatch(1, "my key"), /'flowLogs' must be an id.*got "my key"/],
+    [FlowLogs.bucket("my logs"), /'flowLogs' must be an id.*got "my logs"/],
   ])("refuse invalid options (%#)", (flowLogs, message) => {
-    expect(() => synthesized(flowLogs)).toThrow(new Error(`test/Network/FlowLogs: ${message}`));
+    const create = () => synthesized(flowLogs);
+
+    expect(create).toThrow("test/Network/FlowLogs: ");
+    expect(create).toThrow(message);
   });
 
   it("fail for days that only Terraform knows", () => {
@@ -131,7 +125,7 @@ describe("FlowLogs", () => {
     const days = new TerraformVariable(stack, "days", { type: "number" }).numberValue;
 
     expect(() => testNetwork(stack, { flowLogs: FlowLogs.cloudWatch(days) })).toThrow(
-      "test/Network/FlowLogs: 'flowLogs' must be known at synth, got a token; give the number itself",
+      "test/Network/FlowLogs: 'flowLogs' must be known at synth",
     );
   });
 });

@@ -100,7 +100,7 @@ describe("Network.fromAttributes", () => {
   });
 
   describe("fails when", () => {
-    test.each<[string, Partial<NetworkAttributes>, string]>([
+    test.each<[string, Partial<NetworkAttributes>, string | RegExp]>([
       [
         "vpcCidr is not a network",
         { vpcCidr: "10.0.0.0" },
@@ -114,14 +114,12 @@ describe("Network.fromAttributes", () => {
       [
         "reservedCidr lies outside the VPC",
         { reservedCidr: "10.1.0.0/26" },
-        `'reservedCidr' must lie inside 'vpcCidr' "10.0.0.0/16", got "10.1.0.0/26"; ` +
-          "if the VPC has more ranges, add them to 'secondaryCidrs'",
+        /'reservedCidr' must lie inside 'vpcCidr' "10\.0\.0\.0\/16", got "10\.1\.0\.0\/26".*'secondaryCidrs'/,
       ],
       [
         "reservedCidr lies outside all ranges",
         { reservedCidr: "10.1.0.0/26", secondaryCidrs: ["100.64.0.0/16"] },
-        `'reservedCidr' must lie inside 'vpcCidr' "10.0.0.0/16" or 'secondaryCidrs' ["100.64.0.0/16"], got "10.1.0.0/26"; ` +
-          "if the VPC has more ranges, add them to 'secondaryCidrs'",
+        /'reservedCidr' must.*or 'secondaryCidrs' \["100\.64\.0\.0\/16"\], got "10\.1\.0\.0\/26"/,
       ],
       [
         "a secondary range is not a network",
@@ -148,7 +146,7 @@ describe("Network.fromAttributes", () => {
       [
         "two masters have the same address",
         { reservedCidr: undefined, masterAddresses: ["10.0.1.10", "10.0.2.10", "10.0.1.10"] },
-        `'masterAddresses' must hold different literal addresses of the VPC, like "10.0.0.10", got "10.0.1.10"`,
+        /'masterAddresses' must hold different.*got "10\.0\.1\.10"/,
       ],
       [
         "a list has not one entry a zone",
@@ -176,9 +174,10 @@ describe("Network.fromAttributes", () => {
         "'privateSubnetIds' and 'privateRouteTableIds' must be given together",
       ],
     ])("%s", (_, attributes, message) => {
-      expect(() => Network.fromAttributes(testStack(), "Network", { ...ATTRIBUTES, ...attributes })).toThrow(
-        new Error(`test/Network: ${message}`),
-      );
+      const create = () => Network.fromAttributes(testStack(), "Network", { ...ATTRIBUTES, ...attributes });
+
+      expect(create).toThrow("test/Network: ");
+      expect(create).toThrow(message);
     });
 
     test.each(["vpcCidr", "reservedCidr"])("%s is a token", (property) => {

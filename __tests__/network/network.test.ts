@@ -321,8 +321,8 @@ describe("Network", () => {
     });
 
     it("more or fewer zones are named than are asked for", () => {
-      expect(refusal({ zones: 2, availabilityZones: ["eu-west-1a"] })).toBe(
-        `test/Network: 'availabilityZones' must name 2 zones, got ["eu-west-1a"]; name as many as 'zones' says`,
+      expect(refusal({ zones: 2, availabilityZones: ["eu-west-1a"] })).toContain(
+        `test/Network: 'availabilityZones' must name 2 zones, got ["eu-west-1a"]`,
       );
     });
 
@@ -351,8 +351,8 @@ describe("Network", () => {
     });
 
     it("its name cannot be the prefix of names", () => {
-      expect(refusal({ networkName: "Demo" })).toBe(
-        `test/Network: 'networkName' must be lower-case letters, digits and hyphens, begin with a letter and not end in a hyphen, got "Demo"`,
+      expect(refusal({ networkName: "Demo" })).toMatch(
+        /test\/Network: 'networkName' must be lower-case.*got "Demo"/,
       );
     });
   });

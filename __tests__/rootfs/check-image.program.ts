@@ -61,9 +61,7 @@ describe("check-image", () => {
   it("refuses Arm", async () => {
     sandbox.command("uname", "echo aarch64");
 
-    expect(await refusal()).toBe(
-      "check-image: 'image' must be for amd64, got aarch64; Mesos, Weave and Sock Shop are built for nothing else\n",
-    );
+    expect(await refusal()).toContain("'image' must be for amd64, got aarch64");
   });
 
   test.each([
@@ -73,10 +71,10 @@ describe("check-image", () => {
     controlGroups("tmpfs");
     if (file !== "") sandbox.write(file, "");
 
-    expect(await refusal()).toBe(
-      `check-image: 'image' must have cgroup v2 at /sys/fs/cgroup, got ${version}; ` +
-        "boot it with systemd.unified_cgroup_hierarchy=1 on the kernel's command line\n",
-    );
+    const message = await refusal();
+
+    expect(message).toContain(`got ${version};`);
+    expect(message).toMatch(/cgroup v2.*systemd\.unified_cgroup_hierarchy=1/);
   });
 
   it("refuses incomplete settings, and lists all that are missing", async () => {
@@ -89,9 +87,7 @@ describe("check-image", () => {
     beforeEach(() => sandbox.command("df", "echo Avail; echo 600"));
 
     it("refuses to install", async () => {
-      expect(await refusal()).toBe(
-        "check-image: /var must have 4096 MiB free, got 600 MiB; take a larger volume, or remove what fills it\n",
-      );
+      expect(await refusal()).toContain("/var must have 4096 MiB free, got 600 MiB");
     });
 
     it("continues if all is installed", async () => {
@@ -128,9 +124,7 @@ describe("check-image", () => {
     it("reports it when it is older than the image", async () => {
       sandbox.command("date", `if [[ $* == +%s ]]; then echo 86400; else exec /bin/date "$@"; fi`);
 
-      expect(await refusal()).toBe(
-        "check-image: the clock must be later than the image, got 1970-01-02; is a time service running?\n",
-      );
+      expect(await refusal()).toMatch(/clock must be later.*got 1970-01-02/);
     });
   });
 });

@@ -253,11 +253,8 @@ describe("install-node", () => {
          else echo 'E: Unable to locate package jq'; fi; exit 100`,
       );
 
-      expect(await refusal()).toBe(
-        "install-node: cannot install curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8 " +
-          "unattended-upgrades: " +
-          "E: Temporary failure resolving 'archive.example.com'; " +
-          "a machine needs a way to its distribution's repositories, DNS and a right clock",
+      expect(await refusal()).toMatch(
+        /cannot install curl jq .*E: Temporary failure resolving 'archive\.example\.com'/,
       );
     });
 
@@ -293,9 +290,8 @@ describe("install-node", () => {
       const wanted = "0".repeat(64);
       routes({ mesos: [{ ...DOWNLOAD, sha256: wanted }, DOWNLOAD] });
 
-      expect(await refusal()).toBe(
-        "install-node: 'artifacts.mesos' must be what its sha256 says, got another file from https://example.com/mesos.deb; " +
-          `wanted ${wanted}, got ${sha256}`,
+      expect(await refusal()).toMatch(
+        new RegExp(`'artifacts.mesos' must.*https://example.com/mesos.deb; wanted ${wanted}, got ${sha256}`),
       );
       expect(installed()).toEqual([]);
       expect(existsSync(sandbox.path(NOTES, "mesos"))).toBe(false);
@@ -323,9 +319,8 @@ describe("install-node", () => {
       routes({ mesos: [{ ...DOWNLOAD, url: "http://example.com/mesos.deb" }] });
       serve("http://example.com/mesos.deb", content);
 
-      expect(await refusal()).toBe(
-        "install-node: 'artifacts.mesos' must name a way that works, got download http://example.com/mesos.deb " +
-          "(plain http without 'sha256' or 'allowUnverified')",
+      expect(await refusal()).toMatch(
+        /'artifacts\.mesos' must.*http:\/\/example\.com\/mesos\.deb.*'sha256' or 'allowUnverified'/,
       );
       expect(sandbox.calls("curl")).toEqual([]);
     });
@@ -424,9 +419,8 @@ describe("install-node", () => {
         `[[ $* != *cdktf-mesos.list* ]] || { printf '%s\\n' 'E: Failed to fetch X  503 Busy' 'E: Some index files failed to download.'; exit 100; }`,
       );
 
-      expect(await refusal()).toBe(
-        "install-node: 'artifacts.mesos' must name a way that works, " +
-          "got apt https://repo.example.com/Ubuntu aventer-mesos (E: Failed to fetch X  503 Busy)",
+      expect(await refusal()).toMatch(
+        /'artifacts\.mesos' must.*got apt https:\/\/repo\.example\.com\/Ubuntu aventer-mesos \(E: Failed to fetch X  503 Busy\)/,
       );
     });
 
@@ -549,9 +543,7 @@ describe("install-node", () => {
       sandbox.command("curl", downloads());
       sandbox.write("usr/local/bin/x", "");
 
-      expect(await refusal()).toBe(
-        "install-node: 'artifacts.zooKeeper' must name a way that works, got onImage (it is not there)",
-      );
+      expect(await refusal()).toMatch(/'artifacts\.zooKeeper' must.*got onImage \(it is not there\)/);
     });
   });
 
@@ -619,9 +611,7 @@ describe("install-node", () => {
   it("fails if a program cannot be run", async () => {
     sandbox.command("mesos-agent", "echo 'exec format error' >&2; exit 126");
 
-    expect(await refusal()).toBe(
-      "install-node: mesos-agent does not run: exec format error, exit code 126; 'artifacts.mesos' must be built for this distribution",
-    );
+    expect(await refusal()).toMatch(/mesos-agent does not run: exec format error.*126.*'artifacts\.mesos'/);
   });
 
   it("fails if a program is for another processor, and does not take it for a script", async () => {

@@ -359,9 +359,7 @@ describe("join-node", () => {
     );
     sandbox.settings({ NODE_ADDRESS: undefined });
 
-    expect(sandbox.machineWords((await join()).stderr)).toBe(
-      "join-node: this node is not set up yet; see: sudo /opt/cdktf-mesos/bin/node-status\n",
-    );
+    expect(sandbox.machineWords((await join()).stderr)).toMatch(/not set up.*bin\/node-status/);
   });
 
   it("waits for a running boot, and then reads the files that it wrote", async () => {

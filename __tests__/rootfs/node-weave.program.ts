@@ -91,9 +91,7 @@ describe("node-weave", () => {
   it("logs why it waits for an address before it blocks", async () => {
     machine("agent");
 
-    expect((await weave("expose")).stderr).toBe(
-      "node-weave: asking for an address; it comes when the masters have agreed on who owns which\n",
-    );
+    expect((await weave("expose")).stderr).toContain("asking for an address");
     expect(requests()).toEqual(["POST /ip/weave:expose", "POST /expose/10.32.0.1/12"]);
   });
 

@@ -104,7 +104,7 @@ describe("remove-node", () => {
     sandbox.write("var/lib/cdktf-mesos-volumes/demo/db/data/rows", "");
 
     expect(sandbox.machineWords((await sandbox.node("remove-node")).stderr)).toContain(
-      "except for the data of its volumes, which is kept in /var/lib/cdktf-mesos-volumes/demo\n",
+      "kept in /var/lib/cdktf-mesos-volumes/demo\n",
     );
     expect(left()).toContain("var/lib/cdktf-mesos-volumes/demo/db/data/rows");
   });

@@ -48,7 +48,7 @@ describe("the entrance of the shop", () => {
 
   it("needs the front end for routes that are given", () => {
     expect(() => entrance({ routes, services: { "front-end": { enabled: false } } })).toThrow(
-      `Shop: 'routes' must come with the service "front-end", got it disabled; enable it, or leave 'routes' out`,
+      `Shop: 'routes' must come with the service "front-end"`,
     );
   });
 

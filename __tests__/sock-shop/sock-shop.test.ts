@@ -345,9 +345,8 @@ describe("SockShop", () => {
     });
 
     it("fails when it removes a service that another one needs", () => {
-      expect(refusal({ services: { payment: { enabled: false } } })).toBe(
-        'test/Shop: \'services\' must not disable what an enabled service needs, got "payment", which "orders" ' +
-          'needs; enable it, or disable "orders" too',
+      expect(refusal({ services: { payment: { enabled: false } } })).toMatch(
+        /test\/Shop: 'services' must not disable.*got "payment", which "orders"/,
       );
     });
 

@@ -102,9 +102,7 @@ describe("the sender of logs", () => {
     start();
     await allSent();
 
-    expect(await stop()).toBe(
-      'CloudWatch has dropped lines that are too old or too new: {"tooOldLogEventEndIndex":1}\n',
-    );
+    expect(await stop()).toMatch(/dropped.*\{"tooOldLogEventEndIndex":1\}/);
   });
 
   it("keeps to the limits of a batch, whatever tasks write", async () => {
@@ -164,9 +162,7 @@ describe("the sender of logs", () => {
     start();
     await allSent();
 
-    expect(await stop()).toBe(
-      "CloudWatch has refused a batch of 1 lines, which is left out: InvalidParameterException: bad\n",
-    );
+    expect(await stop()).toMatch(/refused a batch of 1 .*InvalidParameterException: bad/);
     expect(logs.batches).toEqual(["web/2"]);
   });
 

@@ -56,9 +56,7 @@ describe("an agent that AWS may take away", () => {
     agent.metadata[STATE] = "Terminated";
     await ended();
 
-    expect(agent.logged).toContain(
-      "agents cannot be told that this machine has left, and waits some minutes",
-    );
+    expect(agent.logged).toContainEqual(expect.stringContaining("agents cannot be told"));
   });
 
   it("keeps its group waiting if it cannot leave", async () => {

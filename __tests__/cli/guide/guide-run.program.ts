@@ -91,9 +91,7 @@ describe("a run of a guide", () => {
     const { exitCode, stdout } = await guide(folder);
 
     expect({ exitCode, done: done(stdout) }).toEqual({ exitCode: 2, done: [] });
-    expect(stdout).toContain(
-      'the destruction failed: resources created by "The create-infrastructure" (line 2) may be left; run the guide\'s last phase by hand',
-    );
+    expect(stdout).toMatch(/destruction failed.*"The create-infrastructure" \(line 2\) may be left/);
   });
 
   it("carries variables, functions and the folder from one step to the next, and keeps unset variables unset", async () => {

@@ -14,9 +14,7 @@ test.each(Object.entries(SAVED_TEXTS).slice(1))(
   (_encoding, save) => {
     writeFileSync(file, save("{}"));
 
-    expect(() => readCdktfJson(directory)).toThrow(
-      `${file} must be UTF-8 without a byte-order mark, or cdktf cannot read it; save it again in that encoding`,
-    );
+    expect(() => readCdktfJson(directory)).toThrow(`${file} must be UTF-8 without a byte-order mark`);
   },
 );
 

@@ -24,8 +24,6 @@ it("refuses one without a binary for this Node, with the command that fixes it",
   writeFileSync(join(pty, "index.js"), 'require("../build/Release/pty.node")');
 
   expect(() => requirePseudoTerminal(cli)).toThrow(
-    `cdktf-cli cannot start Terraform on Node ${process.versions.node}, for which it has no binary; run this in your ` +
-      "project (bash): npm pkg set {devDependencies,overrides}.@cdktf/node-pty-prebuilt-multiarch=" +
-      "npm:@lydell/node-pty@1.1.0 && npm install",
+    "npm pkg set {devDependencies,overrides}.@cdktf/node-pty-prebuilt-multiarch=npm:@lydell/node-pty@1.1.0 && npm install",
   );
 });

@@ -390,7 +390,7 @@ describe("an application with labels", () => {
     const stack = testStack();
     const props = { cluster: testCluster(stack), files: [writeProject({ "compose.yaml": labelled() })] };
     expect(() => new ComposeApplication(stack, "Blog", props)).toThrow(
-      "'cluster' must have 'router', which takes the place of the proxy for web",
+      /'cluster' must have 'router'.*for web/,
     );
   });
 

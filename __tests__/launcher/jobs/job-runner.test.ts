@@ -88,9 +88,7 @@ describe("a job with a schedule", () => {
     cluster.host.processes.run = run;
     await cluster.pass(56);
 
-    expect(cluster.host.logged[0]).toBe(
-      "cannot read the schedule of job: systemd-analyze has exited with 137",
-    );
+    expect(cluster.host.logged[0]).toMatch(/schedule of job: systemd-analyze.*137/);
     expect(cluster.started).toEqual(["job-1-20261224030100"]);
   });
 

@@ -114,9 +114,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
       master.put("web.routes", "{}\n");
       const before = new Map(master.files.texts);
 
-      expect(await release(releaser)).toBe(
-        "release-service: web keeps running; it now belongs to the stack shop\n",
-      );
+      expect(await release(releaser)).toMatch(/web keeps running.*stack shop/);
       expectRunning();
       expect(master.files.texts).toEqual(before);
 

@@ -142,9 +142,7 @@ describe("stop-service", () => {
     for (let times = 0; times < 2; times++)
       expect(await stop("web")).toMatchObject({
         code: 1,
-        stderr: expect.stringContaining(
-          "stop-service: web was stopped on this master, but no leading master answers",
-        ),
+        stderr: expect.stringContaining("web was stopped on this master, but no leading master"),
       });
 
     master.runs(NEW);

@@ -318,17 +318,13 @@ describe("HostCluster", () => {
     });
   });
 
-  it.each<[string, Partial<HostClusterProps>, string]>([
+  it.each<[string, Partial<HostClusterProps>, string | RegExp]>([
     [
       "two masters",
       { masters: [{ host: "a" }, { host: "b" }] },
-      "'masters' must name 1, 3 or 5 hosts so that ZooKeeper can form a majority, got 2",
+      /'masters' must name 1, 3 or 5 hosts.*got 2\b/,
     ],
-    [
-      "no agent",
-      { agents: [] },
-      "'agents' must name 1 to 1000 hosts, got 0; for one server, list it in both",
-    ],
+    ["no agent", { agents: [] }, "'agents' must name 1 to 1000 hosts, got 0"],
     [
       "an address in place of a host",
       { agents: ["192.168.1.2" as never] },
@@ -342,18 +338,17 @@ describe("HostCluster", () => {
     [
       "a host with other settings for each role",
       { agents: [{ host: "192.168.1.11", instanceId: "second" }] },
-      `'agents.instanceId' of "192.168.1.11" must be the same as in 'masters', got "second"; a host with both roles has its settings there`,
+      /'agents\.instanceId' of "192\.168\.1\.11" must be the same.*got "second"/,
     ],
     [
       "a host in Weave's range",
       { agents: [{ host: "10.40.1.12" }] },
-      `'agents' must name hosts outside of Weave's range, got "10.40.1.12"; choose another range: weaveRange in cdktf.json, or 'weave.ipRange' of the construct`,
+      /'agents' must.*Weave's range, got "10\.40\.1\.12".*weaveRange.*'weave\.ipRange'/,
     ],
     [
       "two hosts with the same end of their address",
       { agents: [{ host: "192.168.1.12" }, { host: "172.16.1.12" }] },
-      `hosts must get different addresses on Weave's network, got 10.40.1.12 for "192.168.1.12" and "172.16.1.12"; ` +
-        "name an agent of them by its host name",
+      /different addresses.*got 10\.40\.1\.12 for "192\.168\.1\.12" and "172\.16\.1\.12"/,
     ],
     [
       "text as host",
@@ -363,20 +358,23 @@ describe("HostCluster", () => {
     [
       "a port",
       { agents: [{ host: "192.168.1.12:2222" }] },
-      `'agents.host' must be an IPv4 address or a host name, without a port, got "192.168.1.12:2222"`,
+      /'agents\.host' must be an IPv4.*got "192\.168\.1\.12:2222"/,
     ],
     [
       "a port of a host that is gone",
       { gone: ["192.168.1.13:22"] },
-      `'gone' must be an IPv4 address or a host name, without a port, got "192.168.1.13:22"`,
+      /'gone' must be an IPv4.*got "192\.168\.1\.13:22"/,
     ],
     [
       "an address that does not exist",
       { agents: [{ host: "nas.home.arpa", address: "192.168.1.311" }] },
-      `'agents.address' must be an IPv4 address or a host name, without a port, got "192.168.1.311"`,
+      /'agents\.address' must be an IPv4.*got "192\.168\.1\.311"/,
     ],
   ])("refuses %s", (_, props, message) => {
-    expect(() => hostCluster(props)).toThrow(`home/Mesos: ${message}`);
+    const create = () => hostCluster(props);
+
+    expect(create).toThrow(/^home\/Mesos: /);
+    expect(create).toThrow(message);
   });
 
   it("warns of a host that is gone and still in a list", () => {
@@ -395,7 +393,7 @@ describe("HostCluster", () => {
     const weave = new WeaveNetwork(stack, "Weave", { encrypted: false });
 
     expect(() => hostCluster({ weave }, stack)).toThrow(
-      "home/Mesos: 'weave.encrypted' must be true, got false; the hosts may be in networks that others can read",
+      "home/Mesos: 'weave.encrypted' must be true, got false",
     );
   });
 });

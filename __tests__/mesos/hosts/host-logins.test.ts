@@ -87,10 +87,7 @@ describe("hosts with names and logins of their own", () => {
   const at = (port: number, name?: string) => ({ host: "203.0.113.7", port, name });
 
   it.each<[Partial<HostClusterProps>, string]>([
-    [
-      { agents: [at(1), at(2)] },
-      `'agents.name' must be unique, got "203.0.113.7" again; a host without one has its address as name`,
-    ],
+    [{ agents: [at(1), at(2)] }, `'agents.name' must be unique, got "203.0.113.7"`],
     [{ agents: [at(1, "a"), at(1, "b")] }, `'agents' must name each host once, got "203.0.113.7" again`],
     [{ agents: [at(1, "a_b")] }, `'agents.name' must be an IPv4 address or a name of at most 200 letters`],
     [

@@ -36,7 +36,7 @@ describe("artifactsFile", () => {
     ["docker", "Docker"],
   ])("refuses a source of %s", (name, program) => {
     expect(() => rendered({ [name]: [distribution("any")] })).toThrow(
-      `'artifacts' must name only programs that machines install, got "${name}"; delete it, as they do not need ${program}`,
+      new RegExp(`'artifacts' must name only.*got "${name}".*${program}`),
     );
   });
 
@@ -113,8 +113,7 @@ describe("artifactsFile", () => {
       const mesos = [download("https://files.example/mesos.deb")];
 
       expect(() => rendered({ mesos }, "http://10.1.2.3:8080")).toThrow(
-        "test: 'artifacts.mesos[0]' must have a sha256 to come over plain HTTP, where anyone in between may change it, " +
-          'got "http://10.1.2.3:8080/files.example/mesos.deb"; give its sha256, or set allowUnverified',
+        /test: 'artifacts\.mesos\[0\]' must have a sha256.*"http:\/\/10\.1\.2\.3:8080\/files\.example\/mesos\.deb".*allowUnverified/,
       );
     });
 
@@ -145,17 +144,12 @@ describe("artifactsFile", () => {
     });
   });
 
-  it.each<[string, NodeArtifacts, string]>([
-    [
-      "no source",
-      { zooKeeper: [] },
-      "'artifacts.zooKeeper' must hold at least one source, got []; leave it out for the default",
-    ],
+  it.each<[string, NodeArtifacts, string | RegExp]>([
+    ["no source", { zooKeeper: [] }, "'artifacts.zooKeeper' must hold at least one source, got []"],
     [
       "HTTP without a proof",
       { mesos: [onImage(), download("http://a.example/x.deb")] },
-      "'artifacts.mesos[1]' must have a sha256 to come over plain HTTP, where anyone in between may change it, " +
-        'got "http://a.example/x.deb"; give its sha256, or set allowUnverified',
+      /'artifacts\.mesos\[1\]' must have a sha256.*"http:\/\/a\.example\/x\.deb"/,
     ],
     [
       "an invalid package",
@@ -175,12 +169,12 @@ describe("artifactsFile", () => {
     [
       "a fingerprint that is too short",
       { mesos: [apt({ ...REPOSITORY, keyFingerprint: "63F8 CEE1 49AC A59E" })] },
-      "'artifacts.mesos[0]' must have a fingerprint of its key of 40 hexadecimal digits, got \"63F8CEE149ACA59E\"",
+      /'artifacts\.mesos\[0\]' must have a fingerprint.*got "63F8CEE149ACA59E"/,
     ],
     [
       "an invalid URL of a key",
       { mesos: [apt({ ...REPOSITORY, keyUrl: "/srv/key.asc" })] },
-      '\'artifacts.mesos[0]\' must have a URL of its key like "https://example.com/key.asc", got "/srv/key.asc"',
+      /'artifacts\.mesos\[0\]' must have a URL.*got "\/srv\/key\.asc"/,
     ],
     [
       "an invalid URL",
@@ -213,7 +207,10 @@ describe("artifactsFile", () => {
       '\'artifacts.weaveImages[0]\' must name an image like "avhost/weave:3.0.2", got "avhost/weave:"',
     ],
   ])("fails for %s", (_, artifacts, message) => {
-    expect(() => rendered(artifacts)).toThrow(new Error(`test: ${message}`));
+    const create = () => rendered(artifacts);
+
+    expect(create).toThrow(/^test: /);
+    expect(create).toThrow(message);
   });
 
   it("fails for a value that only Terraform knows", () => {

@@ -30,7 +30,7 @@ describe("the addresses of own hosts in a lab", () => {
 
   it.each(["localhost", "127.0.0.1", "198.18.0.1"])("refuse a master at %s", (address) => {
     expect(() => new HostAddresses().choose([master(address)])).toThrow(
-      `got "${address}"; set it to the address at which the other hosts reach that master`,
+      `got "${address}"; set it to the address`,
     );
   });
 

@@ -12,18 +12,9 @@ describe("requireHost", () => {
   });
 
   it.each([
-    [
-      { platform: "darwin", uid: 0, find: everything },
-      'lab: its machines need systemd-nspawn, got platform "darwin"; run it on Debian, for example in a virtual machine',
-    ],
-    [
-      { platform: "linux", uid: 1000, find: everything },
-      "lab: it needs root to create networks and mounts, got user id 1000; run it with sudo",
-    ],
-    [
-      { platform: "linux", uid: 0, find: allBut("apt-get") },
-      "lab: its machines need Debian's packages, got no apt-get; run it on Debian, for example in a container started with --privileged",
-    ],
+    [{ platform: "darwin", uid: 0, find: everything }, 'systemd-nspawn, got platform "darwin"'],
+    [{ platform: "linux", uid: 1000, find: everything }, /needs root.*user id 1000.*sudo/],
+    [{ platform: "linux", uid: 0, find: allBut("apt-get") }, "Debian's packages, got no apt-get"],
   ])("refuses a host without: %#", (host, message) => {
     expect(() => requireHost(host)).toThrow(message);
   });

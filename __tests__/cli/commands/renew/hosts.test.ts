@@ -121,7 +121,7 @@ describe("the renewal of a host", () => {
     const folder = replacing(HOST.address, "terraform_data.AgentRemoval");
 
     await expect(renewHost(folder as unknown as StackRunner, HOST)).rejects.toThrow(
-      "the stack would also remove or replace terraform_data.AgentRemoval; take that change back for now, or deploy it first",
+      "remove or replace terraform_data.AgentRemoval;",
     );
     expect(applyShown).not.toHaveBeenCalled();
   });

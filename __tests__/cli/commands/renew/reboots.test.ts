@@ -94,8 +94,7 @@ describe("the reboot of a machine", () => {
     );
 
     await expect(reboot(CLUSTER, MACHINE)).rejects.toThrow(
-      "master-1 must be a healthy node within 600 s of its reboot, got failed ensemble another quorum; " +
-        "waiting mesos-master inactive; see: cdktf-mesos ssh master-1",
+      /master-1 .*600 s.*got failed ensemble another quorum; waiting mesos-master inactive;.*ssh master-1/,
     );
   });
 

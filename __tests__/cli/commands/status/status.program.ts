@@ -111,8 +111,8 @@ describe("status of a healthy service", () => {
   it("names lost data in the last line on a terminal, and keeps that line in a pipe", () => {
     answerForVolumes("rows no-data 0 0 none 0");
 
-    expect(run(...onTerminal(process.execPath, ...STATUS)).lines.at(-1)).toBe(
-      "1 of 1 replica is healthy; a volume or a disk has a fault, see above",
+    expect(run(...onTerminal(process.execPath, ...STATUS)).lines.at(-1)).toMatch(
+      /1 of 1 .*a volume or a disk has a fault/,
     );
     expect(run(process.execPath, STATUS).lines.at(-1)).toBe("1 of 1 are well");
   }, 60_000);

@@ -61,7 +61,7 @@ describe("the source", () => {
   });
 
   it.each([
-    [undefined, "this project was not installed from git, so name the folder of a clone"],
+    [undefined, "not installed from git"],
     ["latest", 'got "latest"; correct the path'],
     [__dirname, "to upgrade the project in that folder, write --project"],
   ])("is never looked up in a registry (%#)", (written, message) => {

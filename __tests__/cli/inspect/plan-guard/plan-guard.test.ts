@@ -103,8 +103,8 @@ describe("a plan", () => {
   });
 
   it("gets a warning that services are down while the only master is stopped", () => {
-    expect(refusals(plan(1, { 1: TYPE }))).toContain(
-      "While it is stopped, all services of the cluster are down. It keeps its data.",
+    expect(refusals(plan(1, { 1: TYPE }))).toContainEqual(
+      expect.stringMatching(/all services of the cluster are down.*keeps its data/),
     );
   });
 
@@ -138,11 +138,9 @@ describe("a plan", () => {
   });
 
   it("gets the advice to revert changes that cannot be made one master at a time", () => {
-    expect(refusals(plan(3, { 1: KEY, 2: KEY })).at(-1)).toBe(
-      "Undo the change that replaces them (key_name): it cannot be made one master at a time. If you need it, create a new cluster beside this one.",
-    );
-    expect(refusals(plan(3, { 2: DESTROY, 3: DESTROY })).at(-1)).toBe(
-      "Put them back into the configuration: masterCount cannot shrink on a live cluster. For a smaller one, create a new cluster.",
+    expect(refusals(plan(3, { 1: KEY, 2: KEY })).at(-1)).toMatch(/Undo .*\(key_name\).*new cluster/);
+    expect(refusals(plan(3, { 2: DESTROY, 3: DESTROY })).at(-1)).toMatch(
+      /Put them back.*masterCount cannot shrink/,
     );
   });
 

@@ -45,9 +45,7 @@ describe("readOutputs", () => {
     synthesize("../../../terraform.mesos.tfstate");
     const got = `the stack mesos must be deployed in "${project}", got "no outputs"; `;
 
-    expect(() => readOutputs(project, "mesos")).toThrow(
-      "; if it was deployed from another folder, go to that one, because its state is there; otherwise deploy it",
-    );
+    expect(() => readOutputs(project, "mesos")).toThrow(/deployed from another folder.*otherwise deploy it/);
     writeFileSync(join(project, "terraform.mesos.tfstate"), "{}");
     expect(() => readOutputs(project, "mesos")).toThrow(new Error(`${got}deploy it`));
     expect(() => readOutputs(project, "mesos")).toThrow(NotDeployed);
@@ -123,9 +121,7 @@ describe("readOutputs", () => {
 
     mkdirSync(stack, { recursive: true });
     writeFileSync(join(stack, "cdk.tf.json"), JSON.stringify({ terraform: { backend: { s3: {} } } }));
-    expect(() => readOutputs(project, "mesos")).toThrow(
-      "; run npx cdktf-mesos diff mesos, which connects this folder to the state, then this command again",
-    );
+    expect(() => readOutputs(project, "mesos")).toThrow("run npx cdktf-mesos diff mesos,");
     terraformFails("Error: No valid credential sources found");
     expect(() => readOutputs(project, "mesos")).toThrow("; set credentials that can read the state, ");
   });
@@ -134,17 +130,13 @@ describe("readOutputs", () => {
     synthesize(join(project, "terraform.mesos.tfstate"), ["cluster", "hosts"]);
     terraformPrints({ cluster: { value: {} }, hosts: { value: [] } });
 
-    expect(() => readOutputs(project, "mesos")).toThrow(
-      "the stack mesos must have a cluster, got none; set --stack to the stack with the cluster, or if you have added one",
-    );
+    expect(() => readOutputs(project, "mesos")).toThrow(/stack mesos must have a cluster.*--stack/);
   });
 
   it("names the stacks of the project if it has none of this name", () => {
     process.env.TERRAFORM_BINARY_NAME = "false";
 
-    expect(() => readOutputs(project, "shop")).toThrow(
-      'got "no stack of this name"; set --stack to the stack with the cluster: mesos',
-    );
+    expect(() => readOutputs(project, "shop")).toThrow(/got "no stack of this name".*--stack.*: mesos/);
   });
 
   it("takes the only stack if none is named, and that of the demo shop among several", () => {

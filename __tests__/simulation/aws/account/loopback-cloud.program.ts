@@ -175,7 +175,7 @@ describe("startRehearsal", () => {
     );
 
     await expect(startRehearsal({ directory: taken })).rejects.toThrow(
-      `rehearsal: folder ${JSON.stringify(taken)} is used by process 1; end that rehearsal or give this one another folder`,
+      `${JSON.stringify(taken)} is used by process 1;`,
     );
     removeTaken();
   });

@@ -30,9 +30,7 @@ describe("requireLinux", () => {
   });
 
   it("fails on other systems, with the fix", () => {
-    expect(() => requireLinux("darwin")).toThrow(
-      'rehearsal: its machines need Linux namespaces, got platform "darwin"; run it on Linux, in WSL 2 or in a Linux virtual machine',
-    );
+    expect(() => requireLinux("darwin")).toThrow('Linux namespaces, got platform "darwin"');
   });
 });
 

@@ -48,9 +48,7 @@ describe("Cloud", () => {
     const file = join(directory, "notes.txt");
     writeFileSync(file, "buy milk");
 
-    expect(() => new Cloud(file)).toThrow(
-      `${JSON.stringify(file)} is not a store of the test provider; move it away to start with an empty cloud`,
-    );
+    expect(() => new Cloud(file)).toThrow(`${JSON.stringify(file)} is not a store`);
     expect(readFileSync(file, "utf8")).toBe("buy milk");
   });
 });

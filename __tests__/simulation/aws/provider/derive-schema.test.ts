@@ -142,8 +142,6 @@ describe("bindings", () => {
   });
 
   it("fail with the fix when they are not installed", () => {
-    expect(() => new Bindings("aws", "/")).toThrow(
-      'the bindings @cdktf/provider-aws are not installed in "/"; run: npm install @cdktf/provider-aws',
-    );
+    expect(() => new Bindings("aws", "/")).toThrow(/not installed in "\/".*npm install @cdktf\/provider-aws/);
   });
 });

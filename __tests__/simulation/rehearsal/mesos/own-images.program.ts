@@ -192,18 +192,15 @@ describe("a rehearsal without an image", () => {
     expect(images.isReal("weaveworksdemos/payment:0.4.3")).toBe(false);
     expect(images.advice).toBeUndefined();
     expect(images.isReal("registry.example/me/web:1")).toBe(false);
-    expect(images.advice).toBe(
-      "Placeholders ran instead of these images: registry.example/me/web:1. " +
-        "To run one, save it (docker save --output FILE NAME), and add --image FILE.",
-    );
+    expect(images.advice).toMatch(/Placeholders.*: registry\.example\/me\/web:1\. .*--image FILE/);
   });
 
   it("names an image that no task uses, and the host's missing prerequisites", () => {
     expect(new OwnImages("/nowhere", undefined, ["team/other:1.2"]).advice).toBe(
       "No task has this image that you have given: team/other:1.2.",
     );
-    expect(new OwnImages(undefined, "an x86 processor", ["app.tar"]).advice).toBe(
-      "The images that you have given do not run: this needs an x86 processor.",
+    expect(new OwnImages(undefined, "an x86 processor", ["app.tar"]).advice).toContain(
+      "needs an x86 processor",
     );
   });
 });

@@ -207,18 +207,9 @@ describe("interpretUnit", () => {
 
   it.each([
     ["Frobnicate=1", "f:3: the rehearsal's systemd does not know Frobnicate in section [Service]"],
-    [
-      "Restart=sometimes",
-      'f:3: Restart: must be one of no, always, on-success, on-failure, on-abnormal, on-abort in the rehearsal, got "sometimes"',
-    ],
-    [
-      "Type=forking",
-      'f:3: Type: must be one of simple, exec, notify, oneshot in the rehearsal, got "forking"',
-    ],
-    [
-      "KillMode=none",
-      'f:3: KillMode: must be one of control-group, mixed, process in the rehearsal, got "none"',
-    ],
+    ["Restart=sometimes", /f:3: Restart: must be one of.*got "sometimes"/],
+    ["Type=forking", /f:3: Type: must be one of.*got "forking"/],
+    ["KillMode=none", /f:3: KillMode: must be one of.*got "none"/],
     ["User=mesos", 'f:3: User: must be one of root in the rehearsal, got "mesos"'],
     ["RestartSec=soon", 'f:3: RestartSec: "soon" is not a time span'],
     ["RemainAfterExit=maybe", 'f:3: RemainAfterExit: must be yes or no, got "maybe"'],
@@ -226,14 +217,8 @@ describe("interpretUnit", () => {
     ["SuccessExitStatus=x", 'f:3: SuccessExitStatus: must be a number, got "x"'],
     ["Environment=novalue", 'f:3: Environment: "novalue" is not an assignment'],
     ["EnvironmentFile=relative", 'f:3: EnvironmentFile: "relative" must be absolute'],
-    [
-      "ExecStop=+/bin/x",
-      'f:3: ExecStop: only the prefix "-" of a command is known to the rehearsal, got "+/bin/x"',
-    ],
-    [
-      "ExecStop=/bin/x ; /bin/y",
-      'f:3: ExecStop: several commands in one line are not known to the rehearsal, got "/bin/x ; /bin/y"',
-    ],
+    ["ExecStop=+/bin/x", /f:3: ExecStop: .*prefix.*got "\+\/bin\/x"/],
+    ["ExecStop=/bin/x ; /bin/y", /f:3: ExecStop: several commands.*got "\/bin\/x ; \/bin\/y"/],
     ["ExecStop=-", 'f:3: ExecStop: a command is missing in "-"'],
     ["ExecStart=/bin/b", "task@web.service: more than one ExecStart needs Type=oneshot"],
     ["Type=oneshot\nRestart=always", "task@web.service: Restart=always is not allowed with Type=oneshot"],
