@@ -2,7 +2,7 @@
 import { closedGates } from "../../../cli/migration/gate";
 import { planLines } from "../../../cli/migration/plan-text";
 import { forgottenSettings } from "../../../cli/migration/shop-settings";
-import { outdatedIds, recordedIds } from "../../fixtures/releases";
+import { outdatedIds, recordedCluster, recordedIds } from "../../fixtures/releases";
 import { expectGolden } from "../../support/golden";
 import { type Edits, planOf, upgraded, type Upgraded } from "./recorded";
 import { Killed, World } from "./world";
@@ -24,8 +24,9 @@ const outcomeOf = ({ volumes, started, ran, scales, recorded, archives }: World)
 const CURRENT = recordedIds().filter((id) => !outdatedIds().includes(id));
 
 it.each(CURRENT)("the cluster %s needs no migration, and each of its resources keeps its address", (id) => {
-  for (const { template, state } of upgraded(id, KEEPING).stacks) {
-    const stored = (state.resources ?? []).filter(({ mode }) => mode === "managed");
+  for (const { name: stack, template, state } of upgraded(id, KEEPING).stacks) {
+    const stored =
+      recordedCluster(id).states[stack]?.resources.filter(({ mode }) => mode === "managed") ?? [];
 
     expect(closedGates(template, state)).toEqual([]);
     expect(stored).not.toEqual([]);
