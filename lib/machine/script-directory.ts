@@ -7,13 +7,14 @@ import type { Construct } from "constructs";
 import { isStray } from "../contracts/stray-files";
 import { rootfsFiles } from "./rootfs";
 
-/** Copies a directory of scripts into the synthesized stack. Its path there changes if, and only if, a script changes. */
+/** Directories read so far. They are part of this package, so every stack gets the same. */
+const sources = new Map<string, { path: string; assetHash: string }>();
+
+/** Copies one of our directories of scripts into the synthesized stack. Its path there changes if, and only if, a script changes. */
 export function scriptDirectory(scope: Construct, id: string, path: string): TerraformAsset {
-  return new TerraformAsset(scope, id, {
-    path: withoutStrays(path),
-    type: AssetType.DIRECTORY,
-    assetHash: directoryHash(path),
-  });
+  const source = sources.get(path) ?? { path: withoutStrays(path), assetHash: directoryHash(path) };
+  sources.set(path, source);
+  return new TerraformAsset(scope, id, { ...source, type: AssetType.DIRECTORY });
 }
 
 /** Hash of the paths and contents of all files below a directory. Every checkout gives the same hash. */
@@ -23,18 +24,12 @@ export function directoryHash(directory: string): string {
   return hash.digest("hex").slice(0, 32);
 }
 
-/** Copies of directories that have stray files. */
-const copies = new Map<string, string>();
-
 /** The directory, or a copy of it until the process ends. A `TerraformAsset` can leave nothing out, and all of it goes to machines. */
 function withoutStrays(directory: string): string {
   const paths = fs.readdirSync(directory, { recursive: true, encoding: "utf8" });
   if (!paths.some((path) => isStray(basename(path)))) return directory;
-  const known = copies.get(directory);
-  if (known !== undefined) return known;
   const copy = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-scripts-"));
   process.once("exit", () => fs.rmSync(copy, { recursive: true, force: true }));
   fs.cpSync(directory, copy, { recursive: true, filter: (path) => !isStray(basename(path)) });
-  copies.set(directory, copy);
   return copy;
 }

@@ -67,6 +67,16 @@ export function isBootFile({ path }: MachineFile, joinsByRole = false): boolean 
 
 /** All files of a machine with these roles in a place. A file that both roles have gets the lines of both. */
 export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): MachineFile[] {
+  const id = `${idOfRoles(roles)} ${place}`;
+  const files = knownFiles.get(id) ?? readNodeFiles(roles, place);
+  knownFiles.set(id, files);
+  return [...files];
+}
+
+/** Files read so far. They are part of this package, and every machine of a kind gets the same. */
+const knownFiles = new Map<string, readonly MachineFile[]>();
+
+function readNodeFiles(roles: NodeRoles, place: NodePlace): MachineFile[] {
   const files = new Map<string, MachineFile>();
   for (const part of ["common", ...listOfRoles(roles), place]) {
     for (const file of rootfsFiles(join(ROOTFS, part)))

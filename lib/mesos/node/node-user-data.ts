@@ -1,8 +1,8 @@
+import { createHash } from "node:crypto";
 import { NODE_ENV_PATH } from "../../contracts/file-paths";
 import { type CloudConfig, type MachineFile } from "../../machine/cloud-config";
 import { isBootFile, lean, nodeFiles } from "./node-files";
 import { listOfRoles, type NodeRoles } from "./node-roles";
-import { sha256 } from "../../contracts/hash";
 
 /** Settings of a node, by the names that its scripts use. */
 export type NodeSettings = Readonly<Record<string, string>>;
@@ -39,9 +39,21 @@ function tight(file: MachineFile): MachineFile {
   return { ...file, content: lean(file).content.replace(/^\s+/gm, "") };
 }
 
-/** Hash of the files and settings from which a machine is made. */
+/** Hash of the files and settings from which a machine is made: that of `[files, node.env]` in JSON. */
 function generation(files: readonly MachineFile[], settings: NodeSettings): string {
-  return sha256(JSON.stringify([files, nodeEnv(settings)])).slice(0, 12);
+  const hash = createHash("sha256").update("[[");
+  for (const [index, file] of files.entries()) hash.update(index === 0 ? "" : ",").update(jsonOf(file));
+  hash.update(`],${JSON.stringify(nodeEnv(settings))}]`);
+  return hash.digest("hex").slice(0, 12);
+}
+
+/** Machines share most of their files, whose JSON takes longer than its hash. */
+const knownJson = new WeakMap<MachineFile, Buffer>();
+
+function jsonOf(file: MachineFile): Buffer {
+  const json = knownJson.get(file) ?? Buffer.from(JSON.stringify(file));
+  knownJson.set(file, json);
+  return json;
 }
 
 const KEY = /^[A-Z][A-Z0-9_]*$/;
