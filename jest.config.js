@@ -32,6 +32,7 @@ module.exports = {
     {
       ...WITHOUT_CLUSTER,
       displayName: "test",
+      testEnvironment: "<rootDir>/__tests__/support/jest-shared-sandbox.js",
       // for --watch and --coverage
       roots: ["__tests__", "cli", "client", "development", "lib", "machines", "simulation"],
       testMatch: ["<rootDir>/__tests__/**/*.test.ts"],

@@ -1,6 +1,7 @@
 // @ts-check
 // Jest loads and compiles every module again for each test file, which took longer than most tests do. This keeps that work for
 // as long as a worker lives. JavaScript, because Jest does not transform it.
+const { join } = require("node:path");
 const { Script } = require("node:vm");
 const { default: Runtime } = require("jest-runtime");
 
@@ -9,6 +10,10 @@ const { default: Runtime } = require("jest-runtime");
  * `process.env`, not the test's. `jest.mock` still works for them, but not for what they import.
  */
 const SHARED = /^(?:cdktf|constructs|typescript|@cdktf\/provider-[a-z]+)(?:\/|$)/;
+
+const REPOSITORY = join(__dirname, "../../");
+/** Jest's id of a mock that `lib` cannot import, without `REPOSITORY`. */
+const MOCK_BESIDE_LIBRARY = /^user:(?:cli|client|development|machines|simulation)\//;
 
 /** It hashes all sources of the machines' programs to find their bundles. No test changes those. */
 const BUNDLER = require.resolve("../../machines/bundle.js");
@@ -25,7 +30,7 @@ require("cdktf/lib/tokens/private/stack-trace").captureStackTrace = () => [];
 const compiled = new Map();
 
 /**
- * Compiles a module once for all sandboxes. Each still runs it by itself, so test files share no state through it.
+ * Compiles a module once for all test files. Each still runs it by itself, so they share no state through it.
  *
  * @param {string} source
  * @param {string} filename
@@ -41,6 +46,22 @@ function compileOnce(source, filename, parameters) {
   return script;
 }
 
+/** @type {WeakMap<object, Map<Script, Function>>} */
+const functions = new WeakMap();
+
+/**
+ * The function around a module. V8 keeps its optimized code with it, for the next file in a shared sandbox.
+ *
+ * @param {Script} script
+ * @param {import("node:vm").Context} sandbox
+ */
+function functionOf(script, sandbox) {
+  const known = functions.get(sandbox) ?? new Map();
+  functions.set(sandbox, known);
+  if (!known.has(script)) known.set(script, script.runInContext(sandbox));
+  return known.get(script);
+}
+
 /** Frees the stacks of the previous test file, which cdktf's table of tokens refers to. */
 function forgetTokens() {
   const tokens = /** @type {any} */ (require("cdktf/lib/tokens/private/token-map").TokenMap.instance());
@@ -48,19 +69,16 @@ function forgetTokens() {
   tokens.numberTokenMap.clear();
 }
 
-module.exports = class SharingRuntime extends Runtime {
+/** Uses private members of Jest, whose version is therefore pinned. */
+class CompilingRuntime extends Runtime {
   /** @param {ConstructorParameters<typeof Runtime>} args */
   constructor(...args) {
     super(...args);
-    forgetTokens();
     const [, environment] = args;
-    // private in Jest, whose version is therefore pinned
     const { executor } = /** @type {any} */ (this);
     executor.compile = (/** @type {string} */ source, /** @type {string} */ filename) => {
       const sandbox = environment.getVmContext();
-      return (
-        sandbox && compileOnce(source, filename, executor.injectedModuleParameters).runInContext(sandbox)
-      );
+      return sandbox && functionOf(compileOnce(source, filename, executor.injectedModuleParameters), sandbox);
     };
   }
 
@@ -71,5 +89,51 @@ module.exports = class SharingRuntime extends Runtime {
   requireModule(from, name, ...rest) {
     if (name === BUNDLER) return { builtFolder: () => (builtFolder ??= require(BUNDLER).builtFolder()) };
     return name !== undefined && SHARED.test(name) ? require(name) : super.requireModule(from, name, ...rest);
+  }
+}
+
+/** @type {any} the runtime that holds `lib` in a shared sandbox. It is never torn down. */
+let library;
+
+/**
+ * In a shared sandbox, `lib` is loaded once for all test files, and `jest.resetModules` leaves it alone. A file gets a copy of its own
+ * if it has mocked a part of `lib`, of Node or of a package before it imports `lib`.
+ */
+module.exports = class SharingRuntime extends CompilingRuntime {
+  /** @type {boolean | undefined} undecided until the file imports `lib` */
+  #sharesLibrary;
+
+  /** @param {ConstructorParameters<typeof Runtime>} args */
+  constructor(...args) {
+    super(...args);
+    forgetTokens();
+    const [config, environment, , , , { collectCoverage }, , { watch, watchAll }] = args;
+    // Coverage is counted for each file, and a watcher must see edits.
+    if (!("isShared" in environment) || collectCoverage || watch || watchAll) {
+      this.#sharesLibrary = false;
+      return;
+    }
+    if (library === undefined) {
+      library = new CompilingRuntime(...args);
+      for (const file of config.setupFilesAfterEnv) library.requireModule(file);
+    }
+    /** @type {any} */ (this).transformCache.sourceMaps = library.getSourceMaps();
+  }
+
+  /**
+   * @override
+   * @type {Runtime["requireModule"]}
+   */
+  requireModule(from, name, ...rest) {
+    const { _resolution, mockState } = /** @type {any} */ (this);
+    if (name?.startsWith(".") && _resolution.resolveCjs(from, name).startsWith(`${REPOSITORY}lib/`)) {
+      this.#sharesLibrary ??= [...mockState.explicitCjsMock].every(
+        ([id, isMocked]) =>
+          MOCK_BESIDE_LIBRARY.test(id.replace(REPOSITORY, "")) ||
+          library.mockState.explicitCjsMock.get(id) === isMocked,
+      );
+      if (this.#sharesLibrary) return library.requireModule(from, name, ...rest);
+    }
+    return super.requireModule(from, name, ...rest);
   }
 };
