@@ -4,12 +4,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** A shorter pause is often only a download, or the boot of a machine. */
 const IDLE_SECONDS = 45;
 
-/** Resolves once half a core or more has been idle for `IDLE_SECONDS`, on average. */
-export async function untilIdle(signal: AbortSignal): Promise<void> {
+/** Resolves once the whole computer has used half a core less than `cores` for `IDLE_SECONDS`, on average. */
+export async function untilIdle(cores: number, signal: AbortSignal): Promise<void> {
+  const idleSeconds = () => cpus().reduce((total, { times }) => total + times.idle, 0) / 1000;
   for (;;) {
-    const before = busySeconds();
+    const before = idleSeconds();
     await sleep(IDLE_SECONDS * 1000, undefined, { signal });
-    if (cpus().length - (busySeconds() - before) / IDLE_SECONDS >= 0.5) return;
+    const busy = cpus().length - (idleSeconds() - before) / IDLE_SECONDS;
+    if (busy <= Math.min(cores, cpus().length) - 0.5) return;
   }
 }
 

@@ -45,7 +45,8 @@ environment:
   CI_STAGES_AT_ONCE  the most stages that run at once
   CI_FILES_AT_ONCE   the most test files that a step runs at once, outside the stage test
   CI_SEARCH_MINUTES  the budget of search (default: 10, at most 30)
-  LAB_PROGRAMS       the folder with the real programs, which real-mesos needs and some stages prefer; LAB_SYSTEM names their system
+  LAB_PROGRAMS       the folder with the real programs, for real-mesos, routes, volumes, jobs and upgrades
+  LAB_SYSTEM         the system that they are built for
 
 exit codes:
   0  all passed

@@ -9,8 +9,8 @@ import type { Step } from "./stage";
 export interface RunOptions extends StepOptions {
   readonly cores: number;
   readonly stagesAtOnce: number;
-  /** Resolves once the computer has had room for another step for a while, counted from the call. */
-  readonly untilIdle: (signal: AbortSignal) => Promise<void>;
+  /** Resolves once these cores have had room for another step for a while, counted from the call. */
+  readonly untilIdle: (cores: number, signal: AbortSignal) => Promise<void>;
   /** The time limit of each stage. */
   readonly stageSeconds: number;
   /** Ends all that runs, and starts nothing more. */
@@ -46,7 +46,7 @@ export class StageRunner {
     return sum(await Promise.all(outcomes));
   }
 
-  /** Returns when its last step has begun. */
+  /** Starts the first step at once, and returns when the last one has begun. */
   private async start(stage: Selected): Promise<{ ended: Promise<Outcome> }> {
     const { interrupt, stageSeconds } = this.options;
     const began = performance.now();
@@ -57,7 +57,7 @@ export class StageRunner {
     interrupt.addEventListener("abort", stop);
     const steps: Promise<Outcome>[] = [];
     for (const step of stage.steps) {
-      await this.waitForRoom(stage, step.weight);
+      if (steps.length > 0) await this.waitForRoom(stage, step.weight);
       const outcome: Promise<Outcome> = this.runAndPrint(stage, step, limit.signal).finally(() =>
         this.running.delete(outcome),
       );
@@ -85,17 +85,18 @@ export class StageRunner {
       const isSameTier = others.every((other) => other.stage.tier === stage.tier);
       const isAllowed = isSameTier && stages.size <= stagesAtOnce;
       if (isAllowed && reserved <= cores) return;
-      // Clusters often wait, and most steps end with a single file. The limit is for when all of them wake up together.
+      // Clusters often wait, and most steps end with a single file. All steps may get busy at once, hence the limit.
       const mayOverbook = isAllowed && stage.tier === "clusters" && reserved <= 2 * cores;
       if (await this.untilChange(mayOverbook)) return;
     }
   }
 
-  /** Waits for the end of a step, or on request also for idle cores. Returns true in that case. */
+  /** Waits until a step ends or, with `orIdle`, cores are idle. Returns whether they are idle. */
   private async untilChange(orIdle: boolean): Promise<boolean> {
+    const { cores, untilIdle } = this.options;
     const over = new AbortController();
     const ended = Promise.race(this.running.keys()).then(() => false);
-    const idle = orIdle ? [this.options.untilIdle(over.signal).then(() => true)] : [];
+    const idle = orIdle ? [untilIdle(cores, over.signal).then(() => true)] : [];
     return Promise.race([ended, ...idle]).finally(() => over.abort());
   }
 

@@ -2,7 +2,7 @@
 export interface Step {
   /** Unique among all steps. */
   readonly name: string;
-  /** The cores that it reserves. A step that reserves all of them runs alone. */
+  /** The cores that it reserves. With `Infinity` it runs alone, even if cores are idle. */
   readonly weight: number;
   /** Lines of shell. Each runs even if the one before has failed, and counts as one test, unless it writes Jest's JSON to `$RESULTS`. */
   readonly commands?: readonly string[];

@@ -152,7 +152,9 @@ describe("a run", () => {
     const last = stage("c", "", { tier, steps: [{ ...step("c", ":"), weight: 2 }] });
     const stages = [stage("a", ":", { tier }), stage("b", ":", { tier }), last];
 
-    const { output } = await run("a b c", { stages, untilIdle: async () => undefined });
+    const untilIdle = jest.fn(() => new Promise<void>(() => undefined)).mockResolvedValueOnce();
+
+    const { output } = await run("a b c", { stages, untilIdle });
 
     expect(output.match(/\w begins|(?<=: )passed/g)?.join()).toBe(order);
   });
