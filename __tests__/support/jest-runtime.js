@@ -12,7 +12,7 @@ const { default: Runtime } = require("jest-runtime");
 const SHARED = /^(?:cdktf|constructs|typescript|@cdktf\/provider-[a-z]+)(?:\/|$)/;
 
 const REPOSITORY = join(__dirname, "../../");
-/** Jest's id of a mock that `lib` cannot import, without `REPOSITORY`. */
+/** Matches Jest's ids of mocks in folders that `lib` never imports, without `REPOSITORY`. */
 const MOCK_BESIDE_LIBRARY = /^user:(?:cli|client|development|machines|simulation)\//;
 
 /** It hashes all sources of the machines' programs to find their bundles. No test changes those. */
@@ -30,7 +30,7 @@ require("cdktf/lib/tokens/private/stack-trace").captureStackTrace = () => [];
 const compiled = new Map();
 
 /**
- * Compiles a module once for all test files. Each still runs it by itself, so they share no state through it.
+ * Compiles a module once for all test files. Each still runs it by itself, so they share no state through it, except for `lib`.
  *
  * @param {string} source
  * @param {string} filename
@@ -96,8 +96,8 @@ class CompilingRuntime extends Runtime {
 let library;
 
 /**
- * In a shared sandbox, `lib` is loaded once for all test files, and `jest.resetModules` leaves it alone. A file gets a copy of its own
- * if it has mocked a part of `lib`, of Node or of a package before it imports `lib`.
+ * In a shared sandbox, `lib` is loaded once for all test files. A file gets a copy of its own if it has mocked a part of `lib`, of Node
+ * or of a package before it imports `lib`, and after it has reset or isolated its modules.
  */
 module.exports = class SharingRuntime extends CompilingRuntime {
   /** @type {boolean | undefined} undecided until the file imports `lib` */
@@ -120,6 +120,22 @@ module.exports = class SharingRuntime extends CompilingRuntime {
     /** @type {any} */ (this).transformCache.sourceMaps = library.getSourceMaps();
   }
 
+  /** @override */
+  resetModules() {
+    // Jest's constructor calls this too.
+    if (#sharesLibrary in this) this.#sharesLibrary = false;
+    super.resetModules();
+  }
+
+  /**
+   * @override
+   * @type {Runtime["isolateModules"]}
+   */
+  isolateModules(load) {
+    this.#sharesLibrary = false;
+    super.isolateModules(load);
+  }
+
   /**
    * @override
    * @type {Runtime["requireModule"]}
@@ -130,7 +146,9 @@ module.exports = class SharingRuntime extends CompilingRuntime {
       this.#sharesLibrary ??= [...mockState.explicitCjsMock].every(
         ([id, isMocked]) =>
           MOCK_BESIDE_LIBRARY.test(id.replace(REPOSITORY, "")) ||
-          library.mockState.explicitCjsMock.get(id) === isMocked,
+          // A mock of the set-up file, unless this file has replaced it.
+          (library.mockState.explicitCjsMock.get(id) === isMocked &&
+            `${library.mockState.cjsFactories.get(id)}` === `${mockState.cjsFactories.get(id)}`),
       );
       if (this.#sharesLibrary) return library.requireModule(from, name, ...rest);
     }
