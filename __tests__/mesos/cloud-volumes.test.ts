@@ -44,7 +44,7 @@ describe("a volume on AWS", () => {
   });
 
   it.each<[VolumeProps, string]>([
-    [{}, `'sizeGiB' of the volume "db" must be given`],
+    [{}, `'sizeGiB' of the volume "db" must be given, got nothing`],
     [{ deleteOnRemoval: true, agentGroup: "Spot" }, "must be given on a spot instance"],
     [{ deleteOnRemoval: true, useKeptData: true }, "must be given with 'useKeptData'"],
     [{ sizeGiB: 1, agent: 3 }, "'agent' of the volume \"db\" must be at most 2, the number of agents, got 3"],

@@ -64,7 +64,7 @@ describe("a restore from a snapshot", () => {
 
   it("goes on if these snapshots fail, and asks for a backup", async () => {
     expect(await restoreDisk({ error: "throttled" })).toEqual(RESTORED);
-    expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^throttled;.* backup db$/));
+    expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^throttled;.* replaced data.* backup db$/));
   });
 
   it.each([

@@ -23,18 +23,20 @@ const outcomeOf = ({ volumes, started, ran, scales, recorded, archives }: World)
 
 const CURRENT = recordedIds().filter((id) => !outdatedIds().includes(id));
 
-it.each(CURRENT)("the cluster %s needs no migration, and each of its resources keeps its address", (id) => {
-  for (const { name: stack, template, state } of upgraded(id, KEEPING).stacks) {
-    const stored =
-      recordedCluster(id).states[stack]?.resources.filter(({ mode }) => mode === "managed") ?? [];
+// There is none between a change of the format and its release.
+for (const id of CURRENT)
+  it(`the cluster ${id} needs no migration, and each of its resources keeps its address`, () => {
+    for (const { name: stack, template, state } of upgraded(id, KEEPING).stacks) {
+      const stored =
+        recordedCluster(id).states[stack]?.resources.filter(({ mode }) => mode === "managed") ?? [];
 
-    expect(closedGates(template, state)).toEqual([]);
-    expect(stored).not.toEqual([]);
-    expect(
-      stored.filter(({ type, name }) => !template.resource?.[type]?.[name]).map(({ name }) => name),
-    ).toEqual([]);
-  }
-});
+      expect(closedGates(template, state)).toEqual([]);
+      expect(stored).not.toEqual([]);
+      expect(
+        stored.filter(({ type, name }) => !template.resource?.[type]?.[name]).map(({ name }) => name),
+      ).toEqual([]);
+    }
+  });
 
 describe.each(outdatedIds())("the cluster %s", (id) => {
   let cluster: Upgraded;

@@ -71,7 +71,7 @@ export interface Drill<Subject> extends Step<Subject> {
   readonly lane?: string;
   /** Whether it proves nothing with the simulated Mesos. It is then skipped, and the stage `real-mesos` plays it. */
   readonly realMesos?: boolean;
-  /** Whether only `npm run drills` plays it here, because a stage plays it on another cluster. A text is its name there. */
+  /** Whether only `npm run drills` plays it here, because a stage plays it on another cluster, or a drill with the given name that proves the same. */
   readonly playedElsewhere?: boolean | string;
 }
 

@@ -26,7 +26,7 @@ const ANSWER_SEC = 300;
 
 describeStory({
   name: "rented-blog",
-  title: "with a key in ssh-agent, the README's blog stores a post",
+  title: "with a key in ssh-agent, the README's blog stores a post, and a restore keeps it",
   machines: rentedLab(async ({ print }) => {
     const { layout } = await buildImages([{ images: BLOG_IMAGES }], print);
     return { images: [layout], mesosDisk: true };
@@ -34,7 +34,7 @@ describeStory({
   start: readmeBlog,
 });
 
-/** Follows the README, with a key that only ssh-agent holds. */
+/** Follows the README, with a backup, and with a key that only ssh-agent holds. */
 async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps> {
   const { lab, standIns, startProject } = place;
   const { host, machine } = await bootHost(lab, 1, "master-agent");
@@ -44,6 +44,7 @@ async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps
     // Commands must find the key that `new` has chosen.
     TF_VAR_private_key_file: "",
     XDG_CACHE_HOME: path.dirname(cacheDirectory(process.env)),
+    RESTIC_PASSWORD: "password-of-the-backups",
   };
   const type = shellOf(project, print, env);
   const browser = new Browser(`http://${host}`, (port) => machine.connect(port));
@@ -56,6 +57,13 @@ async function readmeBlog(place: LabPlace, { print }: RunOptions): Promise<Steps
       await WORDPRESS.store(browser, "entry1");
       await requirePosts(browser, "entry1");
     },
+    "the job's backup is restored, without a later post": async () => {
+      await type("cdktf-mesos run backup");
+      await WORDPRESS.store(browser, "entry2");
+      await requirePosts(browser, "entry2,entry1");
+      await type("cdktf-mesos restore blog-cluster-data --auto-approve");
+      await requirePosts(browser, "entry1");
+    },
     "the blog is destroyed": () => type(DESTROY),
   };
 }
@@ -66,7 +74,7 @@ async function createProject(project: SimulatedProject, type: Shell, host: strin
     project,
     type,
     "blog-cluster",
-    `--compose ../blog/compose.yaml --host admin@${host}`,
+    `--compose ../blog/compose.yaml --host admin@${host} --backup /var/backups/blog`,
   );
   if (output.includes("Before you deploy")) throw new Error("new must leave nothing to do before the deploy");
   // The lab takes `~` for its own home, and would put its own key there.

@@ -27,7 +27,7 @@ export async function backUpEveryMinute(stack: VolumeStack): Promise<void> {
   await mustSucceed(master, "systemd-run", "--unit=restic-server", "node", "--eval", server, String(PORT));
   const forwarder = await forwardPort(() => master.connect(PORT).catch(() => undefined));
   try {
-    const repository = new Repository(`rest:${forwarder.url}/`, DATABASE);
+    const repository = new Repository(`rest:${forwarder.url}/`);
     await stack.cluster.whileTasksGoOn(() =>
       stack.deploy({ repository: `rest:http://${master.address}:${PORT}/` }),
     );
@@ -67,20 +67,17 @@ async function restoreLast(stack: VolumeStack, { address }: Repository, before: 
   client.start();
 }
 
-/** The backups of a volume, as this computer sees them. */
+/** The backups of the database, as this computer sees them. */
 class Repository {
   /** Times of all that were seen, also of those that are deleted by now. */
   private readonly seen = new Set<string>();
 
-  constructor(
-    public readonly address: string,
-    private readonly volume: string,
-  ) {}
+  constructor(public readonly address: string) {}
 
   /** The backups that it has now. */
   public async backups(): Promise<Backup[]> {
     const env = { ...process.env, RESTIC_REPOSITORY: this.address, RESTIC_PASSWORD: PASSWORD };
-    const args = ["snapshots", "--no-lock", "--no-cache", "--json", "--path", `/${this.volume}.tar`];
+    const args = ["snapshots", "--no-lock", "--no-cache", "--json", "--path", `/${DATABASE}.tar`];
     const { stdout } = await promisify(execFile)("restic", args, { env });
     return (JSON.parse(stdout) ?? []) as Backup[];
   }

@@ -257,3 +257,18 @@ it("two deploys of the same second leave one version on a volume, whichever mast
     await world.sleep(60);
     expect(story.running).toEqual([`cache-1:${winner}`]);
   }, 3));
+
+it("a job waits for an agent that was lost with the leader, until the next leader gives that agent up", () =>
+  Story.play(async (story) => {
+    const { operator, world, cluster, judge } = story;
+    const runs = () => judge.tasks.filter(({ isRun }) => isRun);
+    await operator.installJob({ name: "report", tries: 1, isScheduled: false });
+    cluster.agents[0]?.switchOff();
+    await story.reboot(story.master);
+    await operator.askRun("report");
+    await world.sleep(500);
+    expect(runs()).toEqual([]);
+
+    await world.sleep(150);
+    expect(runs()).toHaveLength(1);
+  }));

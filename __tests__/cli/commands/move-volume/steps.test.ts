@@ -72,7 +72,7 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}) {
     return oldData();
   });
   const folder = jest.mocked(FolderCopy.prototype);
-  folder.copy.mockImplementation(step("copy", () => (copied = oldData())));
+  folder.copy.mockImplementation(step("copy", () => ([copied, db.newData] = [oldData(), "partial"])));
   folder.switch.mockImplementation(step("switch", () => (db.newData = copied)));
   folder.undo.mockImplementation(step("undo", () => (db.newData = "none")));
   await moveVolumes(options).catch(({ message }: Error) => (db.error = message));
