@@ -2,7 +2,8 @@
 import { closedGates } from "../../../cli/migration/gate";
 import { planLines } from "../../../cli/migration/plan-text";
 import { forgottenSettings } from "../../../cli/migration/shop-settings";
-import { outdatedIds, recordedCluster, recordedIds } from "../../fixtures/releases";
+import { FORMAT } from "../../../lib/contracts/format";
+import { outdatedIds, recipeOf, recordedCluster, recordedIds } from "../../fixtures/releases";
 import { expectGolden } from "../../support/golden";
 import { type Edits, planOf, upgraded, type Upgraded } from "./recorded";
 import { Killed, World } from "./world";
@@ -21,14 +22,14 @@ const outcomeOf = ({ volumes, started, ran, scales, recorded, archives }: World)
   recorded: [...recorded],
 });
 
-const CURRENT = recordedIds().filter((id) => !outdatedIds().includes(id));
+const CURRENT = recordedIds().filter((id) => recipeOf(id).format === FORMAT);
 
 // There is none between a change of the format and its release.
 for (const id of CURRENT)
   it(`the cluster ${id} needs no migration, and each of its resources keeps its address`, () => {
+    const { states } = recordedCluster(id);
     for (const { name: stack, template, state } of upgraded(id, KEEPING).stacks) {
-      const stored =
-        recordedCluster(id).states[stack]?.resources.filter(({ mode }) => mode === "managed") ?? [];
+      const stored = states[stack]?.resources.filter(({ mode }) => mode === "managed") ?? [];
 
       expect(closedGates(template, state)).toEqual([]);
       expect(stored).not.toEqual([]);
