@@ -66,13 +66,13 @@ export async function restartAgentPrograms(stack: RoleStack): Promise<void> {
   await stack.cluster.untilServing();
 }
 
-/** S3 confirms restic's lock only after its credentials have expired. The process that holds this lock must store the backup. */
+/** S3 confirms restic's first data only after its credentials have expired. The process that holds the lock must still store the backup. */
 export async function backUpSlowly(stack: RoleStack): Promise<void> {
   const { s3 } = stack;
   const { length } = s3.allowed;
   await inVolume(stack, "echo saved >note");
   s3.delay = async ({ method, key, session }) => {
-    if (method !== "PUT" || !key.startsWith("locks/")) return;
+    if (method !== "PUT" || !key.startsWith("data/")) return;
     s3.delay = undefined;
     await untilExpired(session);
   };
@@ -81,8 +81,10 @@ export async function backUpSlowly(stack: RoleStack): Promise<void> {
   const changes = s3.allowed
     .slice(length)
     .filter(({ method, key }) => /^(PUT|DELETE) (locks|snapshots)\//.test(`${method} ${key}`));
-  const [lock, snapshot, unlock] = changes as [S3Request, S3Request, S3Request];
-  expect(snapshot).toMatchObject({ method: "PUT", key: expect.stringMatching(/^snapshots/) });
+  // The commands that list and delete backups take locks of their own.
+  const stored = changes.findIndex(({ key }) => key.startsWith("snapshots/"));
+  expect(stored).toBeGreaterThan(0);
+  const [lock, snapshot, unlock] = changes.slice(stored - 1) as [S3Request, S3Request, S3Request];
   expect(snapshot.time).toBeGreaterThan(lock.session.expires);
   expect(unlock).toMatchObject({ method: "DELETE", key: lock.key });
 }
