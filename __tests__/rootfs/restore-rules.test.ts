@@ -39,12 +39,27 @@ describe("restore-rules", () => {
     expect(sandbox.calls("sleep")).toHaveLength(1);
   });
 
-  it("restarts Weave once when its rules are gone", async () => {
-    expect(await follow([WEAVE, WALL], [WALL], [WALL], [WEAVE, WALL])).toEqual(["weave.service"]);
+  describe.each([
+    ["Weave's rules", [WALL], "weave.service"],
+    ["the rule for the metadata service", [WEAVE], "prepare-agent --rules"],
+  ])("after the loss of %s", (_, left, repair) => {
+    it("repairs once if that is enough", async () => {
+      expect(await follow([WEAVE, WALL], left, [WEAVE, WALL], [WEAVE, WALL])).toEqual([repair]);
+    });
+
+    it("repairs again if the reload undoes the repair, but not forever", async () => {
+      expect(await follow([WEAVE, WALL], left, left, left, left)).toEqual([repair, repair]);
+    });
   });
 
-  it("closes the metadata service again", async () => {
-    expect(await follow([WEAVE, WALL], [WEAVE])).toEqual(["prepare-agent --rules"]);
+  it("lets Weave finish its start, and closes the metadata service meanwhile", async () => {
+    sandbox.command("systemctl", "[[ $1 != is-active ]] || { echo activating; exit 3; }");
+
+    expect(await follow([WEAVE, WALL], [], [], [WALL], [WALL])).toEqual([
+      "weave.service",
+      "prepare-agent --rules",
+      "prepare-agent --rules",
+    ]);
   });
 
   it.each([
