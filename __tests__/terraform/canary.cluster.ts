@@ -377,7 +377,8 @@ describeTerraform("a deploy with traceable secrets", () => {
     const plan = await stack.plan("-detailed-exitcode", "-var", "task_secret=another canary");
 
     expect(plan).toMatchObject({ code: 2 });
-    expect(plan.output).not.toContain("canary");
+    for (const canary of [...CANARIES, ...formsOf("another canary")])
+      expect(plan.output).not.toContain(canary);
   });
 
   it("prints no secret, and starts no process with one", () => {
