@@ -140,8 +140,11 @@ export function farewell({ host, kind, detail }: HostAnswer, abandoned: readonly
       : "still runs as a node of the cluster";
     if (abandoned.includes(host)) return `${state}. Shut it down, or its jobs and backups go on`;
     throw new Error(
-      `the old host ${host} ${state}, so it may have newer data than your backups. To keep that data, put its address back into the program, ` +
-        `run npx ${COMMAND} stop --all, make a backup with npx ${COMMAND} run BACKUP-JOB or backup --to REPOSITORY, and shut it down. ` +
+      `the old host ${host} ${state}, so it may have newer data than your backups. To keep that data:\n` +
+        "  1. Put its address back into the program.\n" +
+        `  2. Run npx ${COMMAND} stop --all.\n` +
+        `  3. Run npx ${COMMAND} backup --to REPOSITORY, or the job of your VolumeBackup.\n` +
+        "  4. Shut it down, put the new address into the program, and recover again.\n" +
         `To go on without it, add: --abandon ${host}`,
     );
   }

@@ -19,6 +19,7 @@ import {
   switchData,
 } from "../../../client/cluster/volumes/volume-data";
 import { holdingVolumes } from "../../../client/cluster/volumes/volume-lock";
+import { noteBackup } from "../../../client/cluster/volumes/volume-states";
 import { startUsers, usersOf, whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { print, progress } from "../../../client/terminal/print";
 import { surveyVolumes } from "./hosts";
@@ -60,7 +61,10 @@ export async function sourceOf(
   if (from) return withBackup(cluster, source, { ...options, from });
   if (whyNoBackup) throw new Error(`${whyNoBackup}.\n${emptyWay(name)}`);
   // --from would give the other volumes a backup made by hand too, in place of last night's.
-  const fix = otherWays(name, "set RESTIC_REPOSITORY and RESTIC_PASSWORD");
+  const hasJobs = cluster.volumes?.some((other) =>
+    stacks.some(({ template }) => backupJobs(template, other).length > 0),
+  );
+  const fix = otherWays(name, hasJobs ? "set RESTIC_REPOSITORY and RESTIC_PASSWORD" : undefined);
   throw new Error(`the volume ${name} is lost, and the program has no VolumeBackup for it.\n${fix}`);
 }
 
@@ -88,13 +92,13 @@ function rethrowWithFix(cause: Error, name: string): never {
   const fix =
     cause instanceof NeedsBackupId
       ? `To choose one, recover again with its id: --backup ${name}=${cause.suggested}`
-      : `${name} is not restored. Correct the cause, such as a wrong password or id, and recover again.\n${otherWays(name)}`;
+      : `${name} is not restored. Correct the cause, such as a wrong repository, password or id, and recover again.\n${otherWays(name)}`;
   throw new Error(`${cause.message}\n${fix}`, { cause });
 }
 
 function otherWays(
   name: string,
-  elsewhere = "add --from REPOSITORY, which applies to all lost volumes",
+  elsewhere = "name their folder or repository with --from, which applies to all lost volumes",
 ): string {
   return `If its backups are elsewhere, ${elsewhere}. ${emptyWay(name)}`;
 }
@@ -154,7 +158,13 @@ export function restoreVolumes(
     const services = launchers.length > 0 ? await usersOf(living, volumes) : [];
     signal.throwIfAborted();
     await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
-    for (const volume of volumes) await finishOperation(cluster, volume);
+    for (const volume of volumes) {
+      await finishOperation(cluster, volume);
+      // The record of its last backup was lost with the host.
+      const time = backupOf(volume)?.time;
+      if (time)
+        await noteBackup(cluster, volume, "ok", Math.floor(Math.min(Date.parse(time), Date.now()) / 1000));
+    }
   });
 }
 

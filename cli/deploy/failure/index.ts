@@ -133,9 +133,11 @@ function otherCause(error: Diagnostic, roles: Roles): Cause {
         !Object.values(ERROR_CODES).includes(line),
     );
     const variable = summary.endsWith("variable") ? /^var\.([\w-]+)/.exec(values[0] ?? "")?.[1] : undefined;
-    const last = details.at(-1)?.trim() ?? "";
+    const instead = details
+      .map((line) => line.trim())
+      .filter((line) => Object.values(INSTEAD).includes(line));
     return {
-      only: Object.values(INSTEAD).includes(last) ? [last] : undefined,
+      only: instead.length > 0 ? instead : undefined,
       text: variable === undefined || text.includes(variable) ? text : `${variable}: ${text}`,
       details,
     };

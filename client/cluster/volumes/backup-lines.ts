@@ -9,9 +9,9 @@ import type { Backup } from "./restic";
 export function describeBackup(backup: Backup, now = Date.now()): string {
   const name = `${backup.hostname}${backup.paths.join().replace(/\.tar$/, "")}`;
   // At the end of a sentence, "started empty" would read as if the restored volume were empty.
-  const origin = originOf(backup, undefined, "");
+  const origin = identityIn(backup).id === UNTAGGED ? "" : `, from ${originOf(backup, undefined, "")}`;
   return printable(
-    `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}, from ${origin}`,
+    `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}${origin}`,
   );
 }
 

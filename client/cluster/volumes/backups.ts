@@ -99,7 +99,7 @@ export async function chooseBackup(
     const { table } = await listBackups(cluster, volume, repositories);
     const others = table.length === 0 ? "no backups there" : `these:\n${table.join("\n")}`;
     throw new Error(
-      `the repository has no backup of a volume with the id ${JSON.stringify(id)}; ${volume.name} has ${others}`,
+      `the repository has no backup with the id ${JSON.stringify(id)}; ${volume.name} has ${others}`,
     );
   }
   const { choice, table } = await listBackups(cluster, volume, repositories);

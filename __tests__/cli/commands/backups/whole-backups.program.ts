@@ -215,3 +215,16 @@ it.each([
 
   expect([site.content(), site.stopped()]).toEqual([content, []]);
 });
+
+it("records the time of the backup that it has recovered, for status and alerts", async () => {
+  site.storeUnsealed("cat", `--time "$(date --date=@1700000000 '+%F %T')"`);
+  site.lose();
+  site.program(
+    "opt/cdktf-mesos/bin/volumes",
+    'echo db no-data; [[ $1 != note-backup ]] || echo "$*" >~/noted',
+  );
+
+  await site.succeed("recover");
+
+  expect(site.shell("cat noted")).toBe("note-backup db ok 1700000000\n");
+});

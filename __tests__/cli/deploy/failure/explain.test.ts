@@ -259,6 +259,13 @@ it.each([
   expect(explanation(error(summary, "", at(`Cluster/${path}/Resource`)))).toMatch(advice);
 });
 
+it("a refusal that offers two commands proposes both", () => {
+  const [recover, move] = ["  npx cdktf-mesos recover", "  npx cdktf-mesos move-volume"];
+  const text = explanation(error("Resource precondition failed", `If lost:\n${recover}\nOr else:\n${move}`));
+
+  expect(text.split("Next:\n")[1]).toBe(`${recover}\n${move}`);
+});
+
 it.each(["move-volume", "add-masters"])(
   "a refusal that names %s does not propose the deploy again",
   (name) => {
