@@ -174,7 +174,9 @@ describe("the example existing-vpc, with the real provider and a shell in anothe
 
     expect(valuesOf("null_resource.Api_", "dependencies")).toContain(ofTask);
     expect(valuesOf("aws_instance.", "dependencies")).toContain(ofCluster);
-    expect(plan.match(/(?<=^ {2}# )\S+(?= (?:will|must) be)/gm)).toEqual([ofTask, ofCluster]);
+    // Every change also replaces the record of the release.
+    const release = "terraform_data.Mesos_Launcher_Release_0825BB6A";
+    expect(plan.match(/(?<=^ {2}# )\S+(?= (?:will|must) be)/gm)).toEqual([ofTask, ofCluster, release]);
     expect(plan).not.toContain("create replacement and then destroy");
   });
 
