@@ -16,8 +16,8 @@ export interface RouteEvent extends Drill<RoutedStack> {
   readonly play: (stack: RoutedStack) => Promise<{ readonly mayFailUntil: number }> | Promise<void>;
 }
 
-/** Kills the process of a replica of `notes`, if the machine has one. */
-const KILL = `for pid in $(pgrep --exact node); do
+/** Kills the process of a replica of `notes`, if the machine has one. Node 26 names its process `node-MainThread`. */
+const KILL = `for pid in $(pgrep ^node); do
   if grep --quiet --null-data --line-regexp "PORT=$1" "/proc/$pid/environ" && grep --quiet -- --eval "/proc/$pid/cmdline"; then
     kill -KILL "$pid"; date +%s%3N; exit
   fi
