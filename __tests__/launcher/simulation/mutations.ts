@@ -16,7 +16,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     from: "volumesUser(state, task, use) ??",
     to: "",
     violation: "two writers",
-    seed: 27,
+    seed: 28,
   },
   {
     name: "lets every service share a volume that some do",
@@ -24,7 +24,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     from: '?.includes(service ?? "") === false',
     to: "?.length === 0",
     violation: "two writers",
-    seed: 4,
+    seed: 20,
   },
   {
     name: "does not ask the agents for their runs after an election",
@@ -32,7 +32,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     from: "if (this.lacks === undefined) return;",
     to: "return void (this.lacks = undefined);",
     violation: "run twice",
-    seed: 11,
+    seed: 143,
   },
   {
     name: "updates all replicas at once",
@@ -40,7 +40,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     from: "awaited = awaitedReplicas(stages);",
     to: "",
     violation: "too many taken away",
-    seed: 4,
+    seed: 23,
   },
   {
     name: "subscribes without a failover timeout",
@@ -72,7 +72,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     from: "this.endStrays(owns);",
     to: "",
     violation: "no recovery",
-    seed: 1,
+    seed: 13,
   },
   {
     name: "takes every end of a task for a completion",
@@ -80,6 +80,6 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     from: 'state !== "TASK_FINISHED"',
     to: "false",
     violation: "no recovery",
-    seed: 5,
+    seed: 15,
   },
 ];
