@@ -52,6 +52,12 @@ describe("restore-rules", () => {
     });
   });
 
+  it("closes the metadata service after each of many reloads in a row", async () => {
+    sandbox.program("opt/cdktf-mesos/bin/prepare-agent", `echo closed; echo '${WALL}' >~/rules.0`);
+
+    expect(await follow([WALL], [], [], [], [])).toHaveLength(4);
+  });
+
   it("lets Weave finish its start, and closes the metadata service meanwhile", async () => {
     sandbox.command("systemctl", "[[ $1 != is-active ]] || { echo activating; exit 3; }");
 

@@ -143,8 +143,8 @@ export function farewell({ host, kind, detail }: HostAnswer, abandoned: readonly
       `the old host ${host} ${state}, so it may have newer data than your backups. To keep that data:\n` +
         "  1. Put its address back into the program.\n" +
         `  2. Run npx ${COMMAND} stop --all.\n` +
-        `  3. Run npx ${COMMAND} backup --to REPOSITORY, or the job of your VolumeBackup.\n` +
-        "  4. Shut it down, put the new address into the program, and recover again.\n" +
+        `  3. Run npx ${COMMAND} backup --to REPOSITORY, or npx ${COMMAND} run JOB for a VolumeBackup.\n` +
+        "  4. Shut it down, put the new address into the program, and recover again. After backup --to, add --from REPOSITORY.\n" +
         `To go on without it, add: --abandon ${host}`,
     );
   }

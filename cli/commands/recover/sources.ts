@@ -13,13 +13,12 @@ import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-vo
 import { hasUnfinishedRecovery } from "../../../client/cluster/volumes/old-data";
 import {
   finishOperation,
-  type HeldVolume,
   listingOf,
   startEmpty,
   switchData,
 } from "../../../client/cluster/volumes/volume-data";
 import { holdingVolumes } from "../../../client/cluster/volumes/volume-lock";
-import { noteBackup } from "../../../client/cluster/volumes/volume-states";
+import { askVolumes, noteBackup } from "../../../client/cluster/volumes/volume-states";
 import { startUsers, usersOf, whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { print, progress } from "../../../client/terminal/print";
 import { surveyVolumes } from "./hosts";
@@ -129,7 +128,7 @@ export function restoreVolumes(
   launchers: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const backupOf = ({ name }: HeldVolume) => sources.find(({ volume }) => volume.name === name)?.backup;
+  const backupOf = ({ name }: DeployedVolume) => sources.find(({ volume }) => volume.name === name)?.backup;
   const lost = sources.map(({ volume }) => volume);
   return holdingVolumes(cluster, lost, { kind: "recovery", signal }, async (volumes) => {
     for (const volume of volumes) {
@@ -158,12 +157,12 @@ export function restoreVolumes(
     const services = launchers.length > 0 ? await usersOf(living, volumes) : [];
     signal.throwIfAborted();
     await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
-    for (const volume of volumes) {
-      await finishOperation(cluster, volume);
-      // The record of its last backup was lost with the host.
+    for (const volume of volumes) await finishOperation(cluster, volume);
+    // A new host has no record of the last backup.
+    for (const volume of await askVolumes(cluster, lost)) {
       const time = backupOf(volume)?.time;
-      if (time)
-        await noteBackup(cluster, volume, "ok", Math.floor(Math.min(Date.parse(time), Date.now()) / 1000));
+      if (time === undefined || volume.seen.backup !== "none") continue;
+      await noteBackup(cluster, volume, "ok", Math.floor(Math.min(Date.parse(time), Date.now()) / 1000));
     }
   });
 }

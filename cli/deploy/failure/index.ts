@@ -137,7 +137,7 @@ function otherCause(error: Diagnostic, roles: Roles): Cause {
       .map((line) => line.trim())
       .filter((line) => Object.values(INSTEAD).includes(line));
     return {
-      only: instead.length > 0 ? instead : undefined,
+      only: instead.length > 0 ? instead.map((line, index) => (index > 0 ? `or: ${line}` : line)) : undefined,
       text: variable === undefined || text.includes(variable) ? text : `${variable}: ${text}`,
       details,
     };

@@ -221,7 +221,7 @@ it("records the time of the backup that it has recovered, for status and alerts"
   site.lose();
   site.program(
     "opt/cdktf-mesos/bin/volumes",
-    'echo db no-data; [[ $1 != note-backup ]] || echo "$*" >~/noted',
+    'echo db no-data 0 0 none 0; [[ $1 != note-backup ]] || echo "$*" >~/noted',
   );
 
   await site.succeed("recover");

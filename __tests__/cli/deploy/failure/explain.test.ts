@@ -263,7 +263,7 @@ it("a refusal that offers two commands proposes both", () => {
   const [recover, move] = ["  npx cdktf-mesos recover", "  npx cdktf-mesos move-volume"];
   const text = explanation(error("Resource precondition failed", `If lost:\n${recover}\nOr else:\n${move}`));
 
-  expect(text.split("Next:\n")[1]).toBe(`${recover}\n${move}`);
+  expect(text.split("Next:\n")[1]).toBe(`${recover}\n  or: ${move.trim()}`);
 });
 
 it.each(["move-volume", "add-masters"])(

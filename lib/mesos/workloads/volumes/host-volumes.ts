@@ -100,7 +100,7 @@ export class HostVolumes extends Volumes {
 function movedFrom({ node, _place: { host } }: IVolume, live: string): string {
   return (
     `${node.path}: 'host' is ${host}, but the volume's data is on ${live}, and a deploy does not move it. Set 'host' to ${live} ` +
-    `('volumeHost' of a ComposeApplication). If that host only has another address now, give it the 'name' ${live}. ` +
+    `('volumeHost' of a ComposeApplication, or in the demo shop's context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
     // Terraform wraps lines that are not indented.
     `If that host is lost, restore the volume's backup on the new one:\n  ${INSTEAD.recover}\n` +
     `To move the volume with its data, make no other edit, and run:\n  ${INSTEAD.moveVolume}`
