@@ -18,8 +18,11 @@ it("does not count the backup of a command that was killed", async () => {
   site.fill("later");
   const cut = `head -c 102400; : >~/sent; while [[ -e ~/sent ]]; do sleep 0.05; done`;
   site.program("bin/cat", `if [[ -e /dev/fd/4 ]]; then ${cut}; else exec /bin/cat "$@"; fi`);
+  // If the command dies before it has passed on any data, restic stores nothing.
+  const input = "if [[ $1 == backup ]]; then exec < <(head -c 51200; : >~/received; exec /bin/cat); fi";
+  site.program("bin/restic", `${input}; PATH=\${PATH#*:} exec restic "$@"`);
   const { pid } = site.type("backup --to repository");
-  await eventually(() => site.has("sent"));
+  await eventually(() => site.has("sent") && site.has("received"));
   process.kill(pid, "SIGKILL");
   await eventually(() => site.shell("ls repository/snapshots | wc -l") === "2\n");
   site.shell("rm sent bin/cat");
