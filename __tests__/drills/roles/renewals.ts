@@ -85,6 +85,7 @@ export async function backUpSlowly(stack: RoleStack): Promise<void> {
   const stored = changes.findIndex(({ key }) => key.startsWith("snapshots/"));
   expect(stored).toBeGreaterThan(0);
   const [lock, snapshot, unlock] = changes.slice(stored - 1) as [S3Request, S3Request, S3Request];
+  expect(snapshot.method).toBe("PUT");
   expect(snapshot.time).toBeGreaterThan(lock.session.expires);
   expect(unlock).toMatchObject({ method: "DELETE", key: lock.key });
 }
