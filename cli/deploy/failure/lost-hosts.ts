@@ -5,7 +5,7 @@ import { nodeNames } from "../../../client/cluster/nodes";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { askVolumes } from "../../../client/cluster/volumes/volume-states";
-import { COMMAND } from "../../../client/terminal/print";
+import { INSTEAD } from "../../../lib/contracts/condition-marks";
 import { outputsOf } from "../../../client/terraform/plan";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
@@ -54,7 +54,7 @@ export async function withLosses(
     if (blank.length > 0)
       return new Error(
         `the stack ${planned.name} has failed, because the cluster's files are missing on ${blank.map(({ host }) => host).join(", ")}\n\n` +
-          `Next:\n  npx ${COMMAND} recover`,
+          `Next:\n  ${INSTEAD.recover}`,
       );
     const volumes = await askVolumes(
       cluster,
