@@ -72,7 +72,7 @@ export class Seat {
     const opener = `${socket}.opener`;
     // A session of this step may stay open until the next one has ended.
     if (!fs.existsSync(socket) && !claim(opener) && holderOf(opener) !== process.pid)
-      while (!fs.existsSync(socket) && isClaimed(opener)) await sleep(POLL_MS);
+      while (!fs.existsSync(socket) && isAlive(holderOf(opener))) await sleep(POLL_MS);
     return { socket, options: [...OPENING, `ControlPath=${socket}`] };
   }
 }
@@ -114,17 +114,15 @@ function ownFile(file: string): fs.Stats | undefined {
 
 /** Writes the id of this process to a file, unless a living one has. Two may get the file of one that has ended at once. */
 function claim(file: string): boolean {
-  if (isClaimed(file)) return false;
-  if (fs.existsSync(file)) return succeeds(() => fs.writeFileSync(file, `${process.pid}\n`));
-  // A link appears with its content, and only if the name is free.
+  const holder = textOf(file);
+  // The holder may have passed the file on before it ended.
+  if (isAlive(Number(holder)) || textOf(file) !== holder) return false;
+  // The file appears with its content, and a link only if the name is still free.
+  const place = holder === "" ? fs.linkSync : fs.renameSync;
   const draft = path.join(path.dirname(file), `.${process.pid}`);
-  const isMine = succeeds(() => (fs.writeFileSync(draft, `${process.pid}\n`), fs.linkSync(draft, file)));
+  const isMine = succeeds(() => (fs.writeFileSync(draft, `${process.pid}\n`), place(draft, file)));
   fs.rmSync(draft, { force: true });
   return isMine;
-}
-
-function isClaimed(file: string): boolean {
-  return isAlive(holderOf(file));
 }
 
 function holderOf(file: string): number {
