@@ -23,7 +23,14 @@ function optionsOf({ file, test }: RuleFile, folder: string): object {
   return {
     mutate: [`machines/${file}`],
     // The copy has only what these tests import. It is outside the clone, where other stages would find it.
-    ignorePatterns: ["**", "!package.json", "!machines/**", "!lib/contracts/**", "!__tests__/launcher/**"],
+    ignorePatterns: [
+      "**",
+      "!package.json",
+      "!machines/**",
+      "!lib/contracts/**",
+      "!client/cluster/launcher/**",
+      "!__tests__/launcher/**",
+    ],
     tempDirName: path.join(folder, "copy"),
     // Stryker would search the whole clone for node_modules, and fail if a lab removes one of its folders meanwhile.
     symlinkNodeModules: false,
