@@ -2,7 +2,7 @@ import type { Result } from "./play";
 import { playSeeds, report, seedsFrom } from "./seeds";
 
 /** `npm run seeds` plays many more. */
-const SEEDS = [...seedsFrom(1, 30), /* these have found faults */ 112, 779, 2518, 3639, 22932102];
+const SEEDS = [...seedsFrom(1, 30), /* these have found faults */ 112, 779, 2518, 3639, 22932102, 299585486];
 
 describe("the launchers against a model of Mesos", () => {
   let results: Result[];

@@ -53,11 +53,14 @@ export function noteUpdate(
   });
 }
 
-/** It has no definitions if the service is new or unchanged, or if the deploy itself returns to its previous version. */
+/** It has no definitions if the service is new, unchanged or damaged, or if the deploy itself returns to its previous version. */
 function versionBefore(host: Host, service: Service, hash = ""): Pick<ServiceUpdate, "before" | "hasServed"> {
   const previous = isDamaged(host, previousFile(host, service.name)) ? [] : readPrevious(host, service.name);
   const before = previous.length > 0 ? previous : wantedDefinitions(host, service);
-  if (labelOf(before[0], "definition") === hash) return { before: [], hasServed: false };
+  // A return to the rest would remove each replica whose files are damaged.
+  const replicas = new Set(service.installed.map(({ replica }) => replica));
+  const isPart = previous.length === 0 && service.damaged.length > 0 && before.length < replicas.size;
+  if (isPart || labelOf(before[0], "definition") === hash) return { before: [], hasServed: false };
   return { before, hasServed: previous.length > 0 };
 }
 
