@@ -1,4 +1,6 @@
+import type { DataGuard, FillRequest } from "../../../lib/contracts/fill-request";
 import type { LaunchRequest, LaunchResult, RunResult } from "../../../machines/launcher/daemon/part";
+import { holdJobs } from "../../../machines/launcher/hand-over/files";
 import { type Outcome as RunOutcome, startRun } from "../../../machines/launcher/jobs/start-run";
 import { type Installed, readService } from "../../../machines/launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
@@ -8,6 +10,7 @@ import type { TaskRecord } from "../../../machines/launcher/model/record";
 import { viewOf } from "../../../machines/runtime/model/view";
 import { Attempt, type Outcome } from "../../../machines/launcher/services/attempt";
 import { Recorder } from "../../../machines/launcher/services/recorder";
+import { writeUpdate } from "../../../machines/launcher/updates/records";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { filled, ScriptedLauncher, VOLUME, WITH_VOLUME } from "../support/scripted-launcher";
 
@@ -98,6 +101,24 @@ describe("a try to start a service", () => {
     });
 
     // prettier-ignore
+    it.each<[string, string | undefined, DataGuard]>([
+      ["mark the data before an update to another image", undefined, { action: "mark", replica: 1, version: "h0" }],
+      ["check the data before a rollback", "it has crashed", { action: "check", replica: 1, version: "h1" }],
+    ])("has the fill %s", async (_, cause, guard) => {
+      const attempt = prepare(WITH_VOLUME);
+      // A rollback has the generation after that of its update.
+      const generation = (parseTaskId(TASK) as TaskId).generation - (cause === undefined ? 0 : 1);
+      const before = [definitionOf("db-1-20261201000000", { [LABELS.definition]: "h0" })];
+      writeUpdate(launcher.host, "db", { generation, before, hasServed: true, limitSec: 600, cause });
+      launcher.services.set("db", readService(launcher.host, "db"));
+      await attempt();
+
+      const fill: TaskInfo = JSON.parse(launcher.requests[0]?.definition ?? "");
+      const request: FillRequest = JSON.parse(fill.command.arguments?.at(-1) ?? "");
+      expect(request).toMatchObject({ guard, mounts: [{ path: "/data", isGuarded: true }] });
+    });
+
+    // prettier-ignore
     it.each<[string, (request: LaunchRequest) => RunResult, Partial<TaskRecord>]>([
       ["fails", (request) => filled(request, "TASK_FAILED", "no image"), { state: "", failures: 1, refusal: "earlier" }],
       ["loses a layer to another pull", (request) => filled(request, "TASK_FAILED", "Failed to remove 'x' after extraction"), { failures: 0 }],
@@ -124,6 +145,13 @@ describe("a try to start a service", () => {
 
     expect([await prepare()(), launcher.launched, recorder.record]).toMatchObject([outcome, [TASK], record]);
     expect(recorder.record.restarts).toBeUndefined();
+  });
+
+  it("reports to the other parts that it gets no offer", async () => {
+    launcher.onLaunch = () => ({ kind: "no-offer" });
+    await prepare()();
+
+    expect(launcher.hindrances).toEqual(["no sufficient offer within 10s"]);
   });
 
   it("notes that its followers must restart", async () => {
@@ -182,6 +210,11 @@ describe("a try to start the run of a job", () => {
   const fills = (onFill: ScriptedLauncher["onFill"]) => (): unknown => (launcher.onFill = onFill);
   const seemsFull = (): unknown => (launcher.view = viewOf(FULL, 0));
 
+  function holdRuns(): void {
+    launcher.host.files.makeFolder(launcher.host.paths.run, 0o755);
+    holdJobs(launcher.host);
+  }
+
   function start(more: Partial<TaskInfo>, arrange?: () => unknown): Promise<RunOutcome> {
     put("json", JSON.stringify(definitionOf("db", { [LABELS.job]: "1 100 600 UTC" }, more)));
     arrange?.();
@@ -213,6 +246,7 @@ describe("a try to start the run of a job", () => {
     ["asks for no newer view if one agent has room", {}, () => ((launcher.view = viewOf({ ...FULL, slaves: [...(FULL.slaves ?? []), agentJson(2)] }, 0)), (launcher.host.state = FULL)), SUBMITTED, [TASK]],
     ["launches nothing without room", {}, () => (seemsFull(), (launcher.host.state = FULL)), refused("no agent has room"), []],
     ["is cancelled if the leader is gone", {}, () => (seemsFull(), (launcher.host.state = undefined)), { kind: "cancelled" }, []],
+    ["launches nothing while its master is replaced", {}, holdRuns, refused("the master is about to be replaced"), []],
     ["launches nothing without its secret", WITH_SECRET, () => undefined, refused("access denied"), []],
     ["launches nothing if its definition is damaged", {}, () => put("json", "{"), refused("db.json is damaged"), []],
     ["launches nothing if its settings are damaged", {}, () => put("job"), refused("db.job is damaged"), []],

@@ -52,3 +52,24 @@ it.each([
 ])("only a failure of the program uses up its restarts: %j", (end, isGivenUp) => {
   expect(afterExit({ ...NEW_RECORD, crashes: 1 }, { ...EXIT, ...end }, 0).isGivenUp).toBe(isGivenUp);
 });
+
+describe("a program that may be a one-time step", () => {
+  const STEP: Exit = { ...EXIT, mayBeStep: true, limit: Infinity };
+
+  it("is given up after its first failure, with advice on how to try again", () => {
+    expect(afterExit(NEW_RECORD, STEP, 0)).toEqual({
+      crashes: 1,
+      isGivenUp: true,
+      refusal:
+        "Command exited with status 1, and it has no restart policy; to try again, use the command restart, or give it 'restart: on-failure'",
+    });
+  });
+
+  it.each([
+    ["Command terminated with signal Killed", 1],
+    ["Command exited with status 137", 1],
+    ["Command terminated with signal Terminated", 0],
+  ])("restarts if something else has ended it: %s", (message, crashes) => {
+    expect(afterExit(NEW_RECORD, { ...STEP, message }, 0)).toEqual({ crashes, pauseSec: 0.1, retryAt: 0.1 });
+  });
+});

@@ -65,6 +65,15 @@ describe("a volume of the service web is shared", () => {
 
     expect(readVolumeUse(host, "web", definition(volumes, spec))).toEqual(beside(...sharers));
   });
+
+  it.each<[Mount["mode"], string[]]>([
+    ["RO", ["web"]],
+    ["RW", []],
+  ])("as its mount (%s) allows if its definition has no spec", (mode, sharers) => {
+    const withoutSpec = { ...definition([mount(mode)]), spec: undefined };
+
+    expect(readVolumeUse(new TestHost(), "web", withoutSpec)).toEqual(beside(...sharers));
+  });
 });
 
 describe("a task that shares its volume with db", () => {
