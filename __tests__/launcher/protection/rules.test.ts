@@ -1,4 +1,5 @@
 /** The exact text of the rules. `__tests__/rootfs/protection` tests what a kernel does with it. */
+import { APPLICATION_DNS } from "../../../lib/contracts/ports";
 import type { Member } from "../../../machines/runtime/feed/network-tables";
 import type { Addresses, Permissions } from "../../../machines/agent/protection/permissions";
 import { rulesOf } from "../../../machines/agent/protection/rules";
@@ -58,6 +59,7 @@ const NOT_NEW = [
 const RECONNECT = "tcp dport >= 32768 update @reconnecting { meta l4proto }";
 const RECORDS_ARRIVAL = `meta pkttype host ${records("from_task", "saddr")}`;
 const DNS = "ip daddr $machines meta l4proto { tcp, udp } th dport 53 accept";
+const TO_OUTSIDE = "ip daddr != $weave accept";
 const EXECUTOR = "ip daddr $agent tcp dport 5051 meta skuid 0";
 
 const declared = (verdict: string): string[] => [
@@ -69,7 +71,7 @@ const declared = (verdict: string): string[] => [
 const undeclared = (atMachines: string): string[] => [
   `ip daddr $machines ${records("to_machine")}`,
   `ip daddr $machines ${atMachines}`,
-  "ip daddr != $weave accept",
+  TO_OUTSIDE,
   "ip daddr { 10.32.1.1 } accept",
   records("to_task"),
 ];
@@ -172,6 +174,32 @@ describe("a task on its agent's network", () => {
       arriving: [],
       input: [],
       output: [hook("output"), ...CHECKS_OWN],
+    });
+  });
+});
+
+describe("an offline task", () => {
+  const NO_WAY_OUT = [
+    `ip daddr ${APPLICATION_DNS} meta l4proto { tcp, udp } th dport 53 accept`,
+    "ip daddr != $weave meta l4proto tcp reject with tcp reset",
+    "ip daddr != $weave drop",
+    "meta nfproto ipv6 drop",
+  ];
+  const NO_LOOKUPS = [
+    "ip daddr $machines tcp dport 53 reject with tcp reset",
+    "ip daddr $machines meta l4proto { tcp, udp } th dport 53 drop",
+  ];
+
+  // prettier-ignore
+  it.each<[string, Scene, Record<string, string[]>]>([
+    ["on Weave's network reaches neither the internet nor the machines' name servers", {}, { [TO_OUTSIDE]: NO_WAY_OUT, [DNS]: NO_LOOKUPS }],
+    ["on its agent's network does not reach the internet, but keeps the machines' name servers", ON_HOST, { [TO_OUTSIDE]: NO_WAY_OUT }],
+  ])("%s", (_, place, replaced) => {
+    const online = chainsOf({ ...AMONG_OTHERS, ...place, policy: ENFORCE });
+
+    expect(chainsOf({ ...AMONG_OTHERS, ...place, policy: { ...ENFORCE, isOffline: true } })).toEqual({
+      ...online,
+      leaving: online.leaving?.flatMap((rule) => replaced[rule] ?? rule),
     });
   });
 });
