@@ -79,8 +79,7 @@ export class Seat {
 
 /** Call it when a session has ended. If it could not open the connection, those that wait try by themselves. */
 export function leaveConnection({ socket }: SharedConnection): void {
-  if (holderOf(`${socket}.opener`) === process.pid)
-    succeeds(() => fs.writeFileSync(`${socket}.opener`, "nobody\n"));
+  if (holderOf(`${socket}.opener`) === process.pid) succeeds(() => fs.rmSync(`${socket}.opener`));
 }
 
 /** The open connection with exactly this login of the command that runs Terraform. Steps neither open nor close those. */
@@ -112,12 +111,12 @@ function ownFile(file: string): fs.Stats | undefined {
   return found?.uid === process.getuid?.() ? found : undefined;
 }
 
-/** Writes the id of this process to a file, unless a living one has. Two may get the file of one that has ended at once. */
+/** Writes the id of this process to a file, unless a living one has. If the holder has ended, two processes may both succeed. */
 function claim(file: string): boolean {
   const holder = textOf(file);
-  // The holder may have passed the file on before it ended.
+  // Since the first read, the holder may have released the file, and another step claimed it.
   if (isAlive(Number(holder)) || textOf(file) !== holder) return false;
-  // The file appears with its content, and a link only if the name is still free.
+  // Both calls create the file with its content. A link fails if the name is taken.
   const place = holder === "" ? fs.linkSync : fs.renameSync;
   const draft = path.join(path.dirname(file), `.${process.pid}`);
   const isMine = succeeds(() => (fs.writeFileSync(draft, `${process.pid}\n`), place(draft, file)));

@@ -3,6 +3,10 @@ import { Seat } from "../../../../client/cluster/ssh/run-sharing";
 import { isAlive } from "../../../../client/terraform/interrupted-terraform";
 
 jest.mock("../../../../client/terraform/interrupted-terraform", () => ({ isAlive: jest.fn() }));
+jest.mock("node:fs", () => {
+  const real = jest.requireActual<typeof fs>("node:fs");
+  return { ...real, writeFileSync: jest.fn(real.writeFileSync) };
+});
 
 const FOLDER = `/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${process.pid}`;
 const TURN = `${FOLDER}/build.turn`;
@@ -18,6 +22,15 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(FOLDER, { recursive: true }));
 
+/** The rival keeps the turn, and this step gets it afterwards. */
+async function expectWait(): Promise<void> {
+  const turn = seat.inTurn("build", holder);
+
+  expect(await holder()).toBe(RIVAL);
+  fs.rmSync(TURN);
+  expect(await turn).toBe(process.pid);
+}
+
 it("a step takes over the turn of one that was killed", async () => {
   fs.writeFileSync(TURN, `${ENDED}\n`);
 
@@ -32,9 +45,15 @@ it.each([
   // The rival comes between this step's look at the file and its claim.
   jest.mocked(isAlive).mockImplementationOnce(() => (fs.writeFileSync(TURN, `${RIVAL}\n`), false));
 
-  const turn = seat.inTurn("build", holder);
+  await expectWait();
+});
 
-  expect(await holder()).toBe(RIVAL);
-  fs.rmSync(TURN);
-  expect(await turn).toBe(process.pid);
+it("a step waits if another takes the free turn while it prepares its claim", async () => {
+  const { writeFileSync } = jest.requireActual<typeof fs>("node:fs");
+  jest.mocked(fs.writeFileSync).mockImplementationOnce((...args) => {
+    writeFileSync(TURN, `${RIVAL}\n`);
+    writeFileSync(...args);
+  });
+
+  await expectWait();
 });
