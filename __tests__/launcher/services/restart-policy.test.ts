@@ -69,7 +69,7 @@ describe("a program that may be a one-time step", () => {
     ["Command terminated with signal Killed", 1],
     ["Command exited with status 137", 1],
     ["Command terminated with signal Terminated", 0],
-  ])("restarts if something else has ended it: %s", (message, crashes) => {
+  ])("restarts after a signal: %s", (message, crashes) => {
     expect(afterExit(NEW_RECORD, { ...STEP, message }, 0)).toEqual({ crashes, pauseSec: 0.1, retryAt: 0.1 });
   });
 });

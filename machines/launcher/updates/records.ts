@@ -8,6 +8,8 @@ export interface ServiceUpdate {
   readonly generation: number;
   /** The definitions that it has replaced. In an application, they stay until all services are updated. */
   readonly before: readonly TaskInfo[];
+  /** Whether this master has lost some of them. The rest still guard the data, but it returns only to a version from another master. */
+  readonly isPart?: true;
   /** Whether this master has seen those serve. If not, it returns to them only after the leader, which the deploy may have reached first. */
   readonly hasServed: boolean;
   /** The service's `startTimeoutSec`. */

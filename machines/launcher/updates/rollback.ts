@@ -13,7 +13,7 @@ import type { Service } from "../model/declared";
 import { readArchive, storeArchive } from "../model/task-files";
 import { recordUndo } from "../releases/record";
 import { writeUpdate } from "./records";
-import { currentUpdate, wantedDefinitions, writesToVolume } from "./service";
+import { currentUpdate, repeatable, wantedDefinitions, writesToVolume } from "./service";
 
 /** The cause in the record of an update that was undone because of its own failure. */
 export const DOES_NOT_START = "its new version does not start";
@@ -62,7 +62,7 @@ export async function returnTo(
     throw new Failure(`${name}: the files of the previous version are missing; deploy a good one`);
   const update = currentUpdate(context, service);
   if (update?.generation === generation) {
-    const undone = update.application === undefined ? undefined : wantedDefinitions(context, service);
+    const undone = repeatable(context, service, update);
     writeUpdate(context, name, { failure, ...update, cause: DOES_NOT_START, undone });
   }
   await noteOutcome(context, service, definitions[0]);

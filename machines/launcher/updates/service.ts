@@ -53,15 +53,30 @@ export function noteUpdate(
   });
 }
 
-/** It has no definitions if the service is new, unchanged or damaged, or if the deploy itself returns to its previous version. */
-function versionBefore(host: Host, service: Service, hash = ""): Pick<ServiceUpdate, "before" | "hasServed"> {
+/** It has no definitions if the service is new or unchanged, or if the deploy itself returns to its previous version. */
+function versionBefore(
+  host: Host,
+  service: Service,
+  hash = "",
+): Pick<ServiceUpdate, "before" | "hasServed" | "isPart"> {
   const previous = isDamaged(host, previousFile(host, service.name)) ? [] : readPrevious(host, service.name);
-  const before = previous.length > 0 ? previous : wantedDefinitions(host, service);
-  // A return to the rest would remove each replica whose files are damaged.
-  const replicas = new Set(service.installed.map(({ replica }) => replica));
-  const isPart = previous.length === 0 && service.damaged.length > 0 && before.length < replicas.size;
-  if (isPart || labelOf(before[0], "definition") === hash) return { before: [], hasServed: false };
-  return { before, hasServed: previous.length > 0 };
+  const hasServed = previous.length > 0;
+  const before = hasServed ? previous : wantedDefinitions(host, service);
+  if (labelOf(before[0], "definition") === hash) return { before: [], hasServed: false };
+  return hasServed || isWhole(service, before) ? { before, hasServed } : { before, hasServed, isPart: true };
+}
+
+/** Whether these wanted definitions cover all replicas. A switch to fewer would remove the others. */
+function isWhole({ wanted, damaged }: Service, definitions: readonly TaskInfo[]): boolean {
+  const knowsAll = wanted[0]?.number === 1 && !damaged.some((path) => path.endsWith(".wanted"));
+  return knowsAll && definitions.length === wanted.length;
+}
+
+/** The definitions with which the masters can repeat an update that they undo, if it is one of an application. */
+export function repeatable(host: Host, service: Service, update: ServiceUpdate): TaskInfo[] | undefined {
+  if (update.application === undefined) return undefined;
+  const definitions = wantedDefinitions(host, service);
+  return isWhole(service, definitions) ? definitions : undefined;
 }
 
 /** The record of the update that has brought the wanted version, unless something else has changed the service since. */
@@ -91,8 +106,8 @@ export async function undoUpdate(
   update: ServiceUpdate,
   cause: string,
 ): Promise<boolean> {
-  if (update.before.length === 0 || service.damaged.length > 0) return false;
-  const undone = update.application === undefined ? undefined : wantedDefinitions(context, service);
+  if (update.before.length === 0 || update.isPart || service.damaged.length > 0) return false;
+  const undone = repeatable(context, service, update);
   writeUpdate(context, service.name, { ...update, cause, undone });
   if (!update.wasHealthy) await noteOutcome(context, service, update.before[0]);
   await switchTo(context, service, update.before, update.generation + 1);
