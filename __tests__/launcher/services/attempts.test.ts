@@ -105,7 +105,8 @@ describe("a try to start a service", () => {
       ["mark the data before an update to another image", undefined, { action: "mark", replica: 1, version: "h0" }],
       ["check the data before a rollback", "it has crashed", { action: "check", replica: 1, version: "h1" }],
     ])("has the fill %s", async (_, cause, guard) => {
-      const attempt = prepare(WITH_VOLUME);
+      const mesos = { image: { type: "DOCKER", cached: true, docker: { name: "web:2" } } } as const;
+      const attempt = prepare({ ...WITH_VOLUME, container: { type: "MESOS", ...WITH_VOLUME.container, mesos } });
       // A rollback has the generation after that of its update.
       const generation = (parseTaskId(TASK) as TaskId).generation - (cause === undefined ? 0 : 1);
       const before = [definitionOf("db-1-20261201000000", { [LABELS.definition]: "h0" })];
