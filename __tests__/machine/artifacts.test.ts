@@ -1,6 +1,6 @@
-import type { ArtifactRoute } from "../../lib/machine/artifact-route";
+import type { ArtifactName, ArtifactRoute } from "../../lib/contracts/artifact-route";
 import { routeProblem, trustProblem } from "../../lib/machine/artifact-rules";
-import { type Artifact, type ArtifactName, ARTIFACTS } from "../../lib/machine/artifacts";
+import { type Artifact, ARTIFACTS } from "../../lib/machine/artifacts";
 
 const artifacts = Object.entries(ARTIFACTS) as [ArtifactName, Artifact][];
 const routes: { name: ArtifactName; route: ArtifactRoute }[] = artifacts.flatMap(([name, artifact]) =>

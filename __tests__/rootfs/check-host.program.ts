@@ -2,7 +2,7 @@ import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { ArtifactRoute } from "../../lib/machine/artifact-route";
+import type { ArtifactRoute } from "../../lib/contracts/artifact-route";
 import { NodeSandbox } from "./node-sandbox";
 import { sourceUrlsFile } from "../../lib/mesos/cluster/hosts/shared-host-files";
 

@@ -1,6 +1,6 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
-import type { ArtifactRoute } from "../machine/artifact-route";
+import type { ArtifactRoute } from "../contracts/artifact-route";
 import type { NodeArtifacts } from "../mesos/node/node-artifacts";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";

@@ -1,7 +1,6 @@
 import { Token } from "cdktf";
 import { DOCKER_IMAGE } from "../private/docker-image";
-import type { ArtifactRoute } from "./artifact-route";
-import type { ArtifactName } from "./artifacts";
+import type { ArtifactName, ArtifactRoute } from "../contracts/artifact-route";
 
 /** URL without quotes, spaces and the like, because machines write it into configuration files of apt and pass it to curl. */
 const ADDRESS = /^https?:\/\/[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?(?::\d{1,5})?(?:\/[\w.~+%@=:,/-]*)?$/;
@@ -32,6 +31,10 @@ export function isAddress(text: string): boolean {
 
 /** Checks a route. Returns the end of the error message, or `undefined` if the route is valid. */
 export function routeProblem(name: ArtifactName, route: ArtifactRoute): string | undefined {
+  if (name === "node" && (route.kind !== "download" || route.sha256 === undefined)) {
+    const got = route.kind === "download" ? "none" : KIND_NAMES[route.kind];
+    return `must be a download with a sha256, got ${got}; take the checksum from SHASUMS256.txt of Node's release`;
+  }
   if (route.kind !== "onImage" && (route.kind === "image") !== (name === "weaveImages")) {
     const wanted = name === "weaveImages" ? "an image" : "a package or a download";
     return `must be ${wanted}, or onImage, got ${KIND_NAMES[route.kind]}`;

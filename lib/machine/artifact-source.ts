@@ -1,4 +1,4 @@
-import type { ArtifactRoute } from "./artifact-route";
+import type { ArtifactRoute } from "../contracts/artifact-route";
 
 /** A package from an apt repository, for `ArtifactSource.apt`. */
 export interface AptPackage {

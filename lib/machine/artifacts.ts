@@ -1,8 +1,8 @@
-import type { AptRoute, ArtifactRoute, DownloadRoute } from "./artifact-route";
+import type { AptRoute, ArtifactName, ArtifactRoute, DownloadRoute } from "../contracts/artifact-route";
 
 /** A component that machines download. */
 export interface Artifact {
-  /** `undefined` if the distribution decides the version. */
+  /** The version that we test; `undefined` if the distribution decides it. */
   readonly version?: string;
   /** SPDX identifier. */
   readonly licence: string;
@@ -10,90 +10,96 @@ export interface Artifact {
   readonly routes: readonly ArtifactRoute[];
 }
 
-/** Components of machines, by the names used in properties, in settings and on the machines. */
-export type ArtifactName = "mesos" | "weaveImages" | "zooKeeper";
-
 const AVENTER_KEY = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
 
-/** 0.8.0 and 0.9.0 change logging, the Docker containerizer and the web UI, but no flag, path or endpoint that we use. */
-const MESOS_VERSIONS = "1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*";
+/** These have the same flags, paths and endpoints, as far as we use them. The tested one comes first. */
+const MESOS_VERSIONS = "1.11.0-0.9.0* 1.11.0-0.8.0* 1.11.0-0.7.1*";
 const MESOS = { kind: "apt", package: "aventer-mesos", version: MESOS_VERSIONS } as const;
 
 /**
- * The Toil project's copy of AVENTER's repositories for Ubuntu. It is an ordinary web folder: nothing checks the hash in its URL, and it
- * has moved before.
+ * The Toil project's copies of AVENTER's repositories for Ubuntu. They are ordinary web folders: nothing checks the hashes in their URLs.
  *
  * @see https://github.com/DataBiosphere/toil/blob/master/docker/Dockerfile.py
  */
-const COPY =
-  "https://public.gi.ucsc.edu/cgl/ci/toil/dependencies/ipfs/Qmcd6B5gS42p99BzKjNsWuBJ9X4dEk7JEh7N9Hr6EYMzfn";
+const COPIES = "https://public.gi.ucsc.edu/cgl/ci/toil/dependencies/ipfs";
+const NEW_COPY = `${COPIES}/QmUFzRvWmw6uJihmUjximxLz2gqEJv52YS8A3keHYNZxzF`;
+const OLD_COPY = `${COPIES}/Qmcd6B5gS42p99BzKjNsWuBJ9X4dEk7JEh7N9Hr6EYMzfn`;
+
+const NODE_VERSION = "26.15.1";
+const NODE_JS = `https://nodejs.org/dist/v${NODE_VERSION}/node-v${NODE_VERSION}-linux`;
+
+/**
+ * The official builds of Node, by the output of `uname -m`. Only hosts that we have not set up can have an Arm processor.
+ *
+ * The checksums are those of the release's announcement. Hermit's and node-build's definitions have the same.
+ *
+ * @see https://github.com/nodejs/nodejs.org/blob/main/apps/site/pages/en/blog/release/v26.15.1.md
+ * @see https://github.com/cashapp/hermit-packages/blob/master/node.hcl
+ * @see https://github.com/nodenv/node-build/blob/main/share/node-build/26.15.1
+ */
+export const NODE_JS_DOWNLOADS: Readonly<Record<"x86_64" | "aarch64", DownloadRoute>> = {
+  x86_64: {
+    kind: "download",
+    url: `${NODE_JS}-x64.tar.gz`,
+    sha256: "1866b4e5a0116e006cdffd40c32980429760613406df18fa5e8900efd0a662cd",
+  },
+  aarch64: {
+    kind: "download",
+    url: `${NODE_JS}-arm64.tar.gz`,
+    sha256: "445cbe20f8dd106dabd470c81bcb0f7758684dac81dc2b68dffcb8af6de927b5",
+  },
+};
 
 /**
  * Everything that machines download when they are set up, with fixed versions. Only this file has downloads in the library.
  *
  * @see https://github.com/m3scluster/clusterd for Mesos
- * @see https://github.com/AVENTER-UG/weave for Weave
+ * @see https://github.com/AVENTER-UG/weave and https://github.com/rajch/weave for Weave
  */
 export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
   mesos: {
-    version: "1.11.0-0.7.1",
+    version: "1.11.0-0.9.0",
     licence: "Apache-2.0",
     routes: [
       ...aventer(),
-      // Debian 12 lacks the libraries of Ubuntu 24.04. The package for Ubuntu 22.04 declares the same ones as that for Debian 12:
-      // https://github.com/m3scluster/clusterd/blob/v1.11.0-0.9.0/CMakeLists.txt
-      { ...MESOS, url: `${COPY}/rpm.aventer.biz/Ubuntu`, codename: "jammy" },
+      // The newer copy may have no index.
+      {
+        kind: "download",
+        url: `${NEW_COPY}/rpm.aventer.biz/Ubuntu/noble/pool/main/a/aventer-mesos/aventer-mesos_1.11.0-0.9.0.ubuntu2404_amd64.deb`,
+        codename: "noble",
+      },
     ],
   },
   weaveImages: {
     version: "3.0.2",
     licence: "Apache-2.0",
-    routes: [{ kind: "image", image: "avhost/weave:3.0.2" }],
+    routes: [
+      { kind: "image", image: "avhost/weave:3.0.2" },
+      { kind: "image", image: "rajchaudhuri/weave:2.9.0" },
+    ],
   },
   zooKeeper: { licence: "Apache-2.0", routes: [{ kind: "distribution", package: "zookeeper" }] },
-};
-
-const NODE_JS = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
-
-/**
- * Node (MIT) for the launcher, by the output of `uname -m`. A master downloads it only if it has none and its distribution has no
- * recent package. This comes with a deploy, so it takes no room in user-data.
- *
- * @see https://nodejs.org/dist/v22.22.0/SHASUMS256.txt
- */
-export const NODE_JS_DOWNLOADS: Readonly<Record<string, DownloadRoute>> = {
-  x86_64: {
-    kind: "download",
-    url: `${NODE_JS}-x64.tar.gz`,
-    sha256: "c33c39ed9c80deddde77c960d00119918b9e352426fd604ba41638d6526a4744",
-  },
-  aarch64: {
-    kind: "download",
-    url: `${NODE_JS}-arm64.tar.gz`,
-    sha256: "25ba95dfb96871fa2ef977f11f95ea90818c8fa15c0f2110771db08d4ba423be",
-  },
+  node: { version: NODE_VERSION, licence: "MIT", routes: [NODE_JS_DOWNLOADS.x86_64] },
 };
 
 /**
- * Sources of Mesos from AVENTER's repositories. We know of no copy of the repository for Debian, whose path has no code name.
+ * Sources of Mesos from AVENTER's repositories: all with their key, and then all without it, over HTTPS.
  *
- * Their key expires every two years. So they are all tried again without it, over HTTPS, which then protects them like a download.
- * The copy comes last then, because its owners could change it unnoticed. After a wrong key or signature, machines try no other source.
+ * The one for Debian comes first, or Debian 12 would take the package for Ubuntu 22.04 although it has one of its own. Without the key, the
+ * copies come last, because their owners could change them unnoticed.
  */
 function aventer(): AptRoute[] {
-  const copy = [`${COPY}/rpm.aventer.biz/Ubuntu`, `${COPY}/www.aventer.biz`] as const;
-  const own = [
-    ["http://rpm.aventer.biz/Ubuntu", "https://www.aventer.biz"],
-    ["http://rpm.aventer.biz/Debian/", "https://www.aventer.biz"],
-  ] as const;
+  const own = (path: string) => [`http://rpm.aventer.biz/${path}`, "https://www.aventer.biz"] as const;
+  const copy = (root: string) => [`${root}/rpm.aventer.biz/Ubuntu`, `${root}/www.aventer.biz`] as const;
+  const [debian, ubuntu, newer, older] = [own("Debian/"), own("Ubuntu"), copy(NEW_COPY), copy(OLD_COPY)];
 
   return [
-    ...[copy, ...own].map(([url, site]) => ({
+    ...[debian, newer, ubuntu, older].map(([url, site]) => ({
       ...MESOS,
       url,
       keyUrl: `${site}/assets/support_aventer.asc`,
       keyFingerprint: AVENTER_KEY,
     })),
-    ...[...own, copy].map(([url]) => ({ ...MESOS, url: url.replace(/^http:/, "https:") })),
+    ...[debian, ubuntu, newer, older].map(([url]) => ({ ...MESOS, url: url.replace(/^http:/, "https:") })),
   ];
 }

@@ -64,10 +64,11 @@ function shape({ needs, mayHave }: Kind): string {
 
 const SOURCE_LIST = optional(listOf({ read: readSource }, "a list of sources"));
 
-const COMPONENTS: Keys<Pick<NodeArtifacts, "mesos" | "weaveImages" | "zooKeeper">> = {
+const COMPONENTS: Keys<NodeArtifacts> = {
   mesos: SOURCE_LIST,
   weaveImages: SOURCE_LIST,
   zooKeeper: SOURCE_LIST,
+  node: SOURCE_LIST,
 };
 
 const SOURCES_BY_NAME = objectOf(

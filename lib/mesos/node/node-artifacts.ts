@@ -3,10 +3,10 @@ import { Token } from "cdktf";
 import { LAB_ARTIFACTS } from "../../contracts/context-keys";
 import { ValidationError } from "../../errors";
 import { checkedProps } from "../../private/checked-props";
-import type { ArtifactRoute } from "../../machine/artifact-route";
+import type { ArtifactName, ArtifactRoute, ArtifactRoutes } from "../../contracts/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
 import type { ArtifactSource } from "../../machine/artifact-source";
-import { type ArtifactName, ARTIFACTS, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
+import { ARTIFACTS, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
 import type { MachineFile } from "../../machine/cloud-config";
 import { invalid } from "../../private/value-checks";
 
@@ -34,10 +34,38 @@ export interface NodeArtifacts {
    * @default - the distribution's `zookeeper`
    */
   readonly zooKeeper?: ArtifactSource[];
+  /**
+   * Node, on which our programs run: a download of a `.tar.gz` of Node 26 for linux-x64, with its `sha256`.
+   *
+   * @default - the official build of 26.15.1 from nodejs.org
+   */
+  readonly node?: ArtifactSource[];
 }
 
 /** Programs that machines do not need, although a cluster with Mesos and Weave usually has them. */
 const UNNEEDED = { mesosDns: "Mesos-DNS", weave: "Weave's script", docker: "Docker" };
+
+/**
+ * Checks the sources of all components, and returns them with the defaults.
+ *
+ * @param mirror a prefix for all URLs
+ */
+export function artifactRoutes(scope: Construct, given: NodeArtifacts, mirror?: string): ArtifactRoutes {
+  if (mirror !== undefined && (Token.isUnresolved(mirror) || !isAddress(mirror)))
+    throw invalid(
+      scope,
+      "artifactMirror",
+      'be a literal URL like "https://mirror.example.com/files"',
+      mirror,
+    );
+  refuseUnneeded(scope, given);
+  const inLab = (scope.node.tryGetContext(LAB_ARTIFACTS) ?? {}) as Partial<ArtifactRoutes>;
+  const of = (name: ArtifactName) =>
+    given[name] === undefined
+      ? (inLab[name] ?? defaultRoutes(name, mirror))
+      : givenRoutes(scope, name, given[name], mirror);
+  return { mesos: of("mesos"), weaveImages: of("weaveImages"), zooKeeper: of("zooKeeper"), node: of("node") };
+}
 
 /**
  * Checks the sources of all components, and returns the file that lists them for the machines.
@@ -49,30 +77,12 @@ export function artifactsFile(
   given: NodeArtifacts,
   { mirror, awaitsUpload }: { readonly mirror?: string; readonly awaitsUpload?: boolean } = {},
 ): MachineFile {
-  if (mirror !== undefined && (Token.isUnresolved(mirror) || !isAddress(mirror)))
-    throw invalid(
-      scope,
-      "artifactMirror",
-      'be a literal URL like "https://mirror.example.com/files"',
-      mirror,
-    );
-  refuseUnneeded(scope, given);
-  const names = Object.keys(ARTIFACTS) as ArtifactName[];
-  const inLab = (scope.node.tryGetContext(LAB_ARTIFACTS) ?? {}) as Partial<
-    Record<ArtifactName, ArtifactRoute[]>
-  >;
-  const routes = names.map((name) => {
-    const all =
-      given[name] === undefined
-        ? (inLab[name] ?? defaultRoutes(name, mirror))
-        : givenRoutes(scope, name, given[name], mirror);
-    return [name, awaitsUpload && name !== "zooKeeper" ? [{ kind: "artifactFolder" }] : all];
-  });
-  return {
-    path: "/etc/cdktf-mesos/artifacts.json",
-    mode: "0644",
-    content: `${JSON.stringify(Object.fromEntries(routes))}\n`,
+  const upload = [{ kind: "artifactFolder" }];
+  const routes = {
+    ...artifactRoutes(scope, given, mirror),
+    ...(awaitsUpload && { mesos: upload, weaveImages: upload }),
   };
+  return { path: "/etc/cdktf-mesos/artifacts.json", mode: "0644", content: `${JSON.stringify(routes)}\n` };
 }
 
 /** The downloads of Node as arguments of `install-launcher`. A checked mirror has no character that needs quotes. */

@@ -5,7 +5,7 @@ import { archiveOf, nodeFiles } from "../../node/node-files";
 import { idOfRoles, type NodeRole } from "../../node/node-roles";
 import type { Role } from "../../../contracts/ports";
 import { archiveAsset } from "../../workloads/task-definitions/files-asset";
-import { type ArtifactRoute } from "../../../machine/artifact-route";
+import { type ArtifactRoute, repositoryRoot } from "../../../contracts/artifact-route";
 import { parseImageName, repositoryUrl } from "../../../contracts/image-name";
 
 /** The files of a host, the path of their archive, and a reference to the rules of its firewall. */
@@ -68,11 +68,12 @@ function urlsOf(route: ArtifactRoute): string[] {
     case "image":
       return [new URL("/v2/", repositoryUrl(parseImageName(route.image))).href];
     case "apt":
-      // Newer systems fall back to the package for Ubuntu 24.04.
-      return (route.codename ? [route.codename] : ["@CODENAME@", "noble"]).flatMap((codename) => {
-        const root = route.url.endsWith("/") ? route.url : `${route.url}/${codename}/`;
-        return ["InRelease", "Release"].map((index) => `${root}dists/${codename}/${index}`);
-      });
+      // A system may take the package of another.
+      return ["@CODENAME@", "noble", "jammy"].flatMap((codename) =>
+        ["InRelease", "Release"].map(
+          (index) => `${repositoryRoot(route, codename)}dists/${codename}/${index}`,
+        ),
+      );
     default:
       return [];
   }

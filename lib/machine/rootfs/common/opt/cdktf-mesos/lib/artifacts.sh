@@ -4,11 +4,12 @@
 artifact_reason=
 # Packages of the distribution that came with the prerequisites.
 artifact_packages=()
-# Where a deploy uploads the files of 'artifactFolder', and checks them. They replace all other routes to Mesos and Weave.
+# Where a deploy uploads the files of 'artifactFolder', and checks them. They replace all other routes to Mesos and Weave, and
+# to Node if it is among them.
 : "${NODE_SAVED:=$NODE_STATE/saved}"
 
 artifact_is_saved() {
-  [[ -d $NODE_SAVED && $1 != zooKeeper ]]
+  [[ -d $NODE_SAVED && $1 != zooKeeper && ($1 != node || -e $NODE_SAVED/node.tar.gz) ]]
 }
 
 # Installs an artifact by the first of its routes that works, and notes which one that was.
@@ -81,16 +82,29 @@ artifact_is_there() {
     zooKeeper) [[ -x /usr/share/zookeeper/bin/zkServer.sh ]] ;;
     mesos) command -v "${ROLE_PROGRAMS[@]}" ;;
     weaveImages) [[ -x /opt/weave/home/weave/weaver ]] ;;
+    node) [[ -x /opt/cdktf-mesos-node/node ]] ;;
   esac >/dev/null 2>&1
 }
 
-# Without a package from the same system, one from another system may fit.
 artifact_from_folder() {
+  case $1 in
+    weaveImages) artifact_unpack ;;
+    node) artifact_unpack_node "$NODE_SAVED/node.tar.gz" ;;
+    *) artifact_saved_package ;;
+  esac
+}
+
+# Takes the program alone from an archive of Node, and notes the archive's checksum.
+artifact_unpack_node() {
+  local folder=/opt/cdktf-mesos-node
+  mkdir -p "$folder"
+  tar --extract --to-stdout --wildcards --file "$1" '*/bin/node' >"$folder/new" || return
+  chmod 0755 "$folder/new" && mv "$folder/new" "$folder/node" && sha256sum <"$1" | cut -c -64 >"$folder/sha256"
+}
+
+# Without a package from the same system, one from another system may fit.
+artifact_saved_package() {
   local file files
-  if [[ $1 == weaveImages ]]; then
-    artifact_unpack
-    return
-  fi
   # shellcheck source=/dev/null
   files=("$NODE_SAVED/mesos-$(source /etc/os-release && echo "$ID-${VERSION_ID:-}").deb")
   [[ -e ${files[0]} ]] || files=("$NODE_SAVED"/*.deb) artifact_reason="it has no package for this system"

@@ -31,7 +31,8 @@ artifact_fetch() {
   [[ -z $ROUTE_SHA256 || ${sum%% *} == "$ROUTE_SHA256" ]] \
     || node_die "'artifacts.$name' must be what its sha256 says, got another file from $ROUTE_URL;" \
       "wanted $ROUTE_SHA256, got ${sum%% *}"
-  case $file in
+  case $name,$file in
+    node,*) artifact_unpack_node "$file" ;;
     *.deb) apt_install "$file" ;;
     *) artifact_reason="only a .deb can be installed" && return 1 ;;
   esac
@@ -39,10 +40,9 @@ artifact_fetch() {
 
 # A wrong key or signature stops the boot, like a wrong checksum. With an expired key, apt still reports another signer.
 artifact_from_repository() {
-  local keys status=1 key=/etc/apt/keyrings/cdktf-mesos.asc install=(apt_install_from)
+  local keys status=1 key=/etc/apt/keyrings/cdktf-mesos.asc
   if [[ -z $ROUTE_KEY$ROUTE_KEY_URL && $ROUTE_URL == https:* ]]; then
-    [[ -z $ROUTE_CODENAME ]] || install=(apt_install_for "$ROUTE_CODENAME")
-    "${install[@]}" "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
+    apt_install_from "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
     return
   fi
   command -v gpg >/dev/null || apt_install gpg || return

@@ -2,8 +2,8 @@
 # shellcheck disable=SC2034 # sourced, so used elsewhere
 # The parts of every node. The file of each of its roles adds to these lists, so they need no settings. Sourced after node.sh.
 
-ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
-ROLE_ARTIFACTS=(mesos)
+ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libatomic1 libcurl4 libsasl2-modules libsvn1 libunwind8)
+ROLE_ARTIFACTS=(mesos node)
 ROLE_UNITS=(weave mesos-reboots)
 ROLE_SECRETS=(WEAVE_PASSWORD MESOS_AGENT_SECRET MESOS_OPERATOR_SECRET)
 ROLE_OPTIONS=(TLS_AUTHORITY_KEY)
