@@ -126,7 +126,7 @@ lend_programs() {
   for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager} /usr/share/prometheus/alertmanager; do
     if [[ -x $program ]]; then LENT+=("$program:$program"); fi
   done
-  if [[ -n $LENT_NODE ]]; then LENT+=("$LENT_NODE:/usr/bin/node"); fi
+  LENT+=("$LENT_NODE:/usr/bin/node")
 }
 
 # Creates a new network at each boot, because the addresses and rules of the last boot end with it.

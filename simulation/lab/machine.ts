@@ -11,7 +11,6 @@ import { findProgram } from "../../client/terminal/find-program";
 import { joinSockets } from "../project/forward-port";
 import type { OddImage } from "./circumstances";
 import { ContainerAccess, runOnHost } from "./container-access";
-import { hostNode } from "./host-node";
 import { controlGroups, processesOf, removeGroups, withMemoryGroup } from "./control-groups";
 import type { LabNamespace } from "./lab-namespace";
 import { SeedOptions, seedFiles } from "./cloud-init-seed";
@@ -260,7 +259,7 @@ export class LabMachine implements CloudMachine {
       MACHINE_IMAGE: image.disk ?? "",
       MACHINE_HIERARCHY: image.controlGroups ?? "v2",
       MACHINE_ACCELERATOR: accelerator,
-      LENT_NODE: hostNode() ?? "",
+      LENT_NODE: process.execPath,
       MACHINE_PERSONALITY: image.personality ?? "",
       MACHINE_MESOS_DISK: this.options.mesosDisk ? "true" : "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),

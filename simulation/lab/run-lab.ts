@@ -191,7 +191,9 @@ async function useAndClose(
   let open: Lab | SimulatedProject<Lab> | undefined = lab;
   const startProject: LabPlace["startProject"] = async (options) => {
     const context = {
-      artifacts: standIns.routes,
+      // The shops of earlier releases refuse this name among their artifacts.
+      artifacts: { ...standIns.routes, node: undefined },
+      [LAB_ARTIFACTS]: { node: standIns.routes.node },
       ...givenImagesContext(standIns.artifacts, images),
       ...options?.context,
     };

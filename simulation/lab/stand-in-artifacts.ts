@@ -1,7 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { cacheDirectory } from "./cache";
-import { hostNode } from "./host-node";
 import { blobOf } from "./programs/package/image-registry";
 import { buildStandIns, StandInRoutes } from "./programs/package/stand-ins";
 import type { ProvidedPrograms } from "./real-programs/provide-programs";
@@ -16,7 +15,7 @@ export interface StandInArtifacts {
   /** Folder of the files to serve, by host: `Downloads.artifacts`. */
   readonly artifacts: string;
   /** `context.artifacts` of cdktf.json. */
-  readonly routes: Pick<StandInRoutes, "mesos" | "weaveImages">;
+  readonly routes: Pick<StandInRoutes, "mesos" | "weaveImages" | "node">;
   /** More keys for it, which only the clusters that the drills migrate need. */
   readonly routesOfOldClusters: Pick<StandInRoutes, "mesosDns" | "weave">;
 }
@@ -38,7 +37,6 @@ export async function standInArtifacts(
     baseUrl: `https://${HOST}`,
     cache: path.join(cacheDirectory(process.env), "files"),
     system,
-    hasNode: hostNode() !== undefined,
   };
   const { mesosDns, weave, ...routes } = await buildStandIns(place, real);
   if (real.taskBase !== undefined) {

@@ -20,7 +20,7 @@ const CUSTOMERS = ["ada", "grace", "linus"];
 
 /** `context.artifacts` for a release whose machines download Mesos-DNS and Weave's script. */
 export function oldArtifacts({ standIns }: LabPlace): object {
-  return { ...standIns.routes, ...standIns.routesOfOldClusters };
+  return { ...standIns.routes, ...standIns.routesOfOldClusters, node: undefined };
 }
 
 /** Replaces the app by that of this work tree, and deletes the keys that it refuses. */

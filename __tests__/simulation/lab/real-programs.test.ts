@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { addDependency } from "../../../simulation/lab/programs/package/deb";
 import { addWeaveImages, weaveReferences } from "../../../simulation/lab/programs/package/docker-archive";
 import {
   describePrograms,
@@ -76,11 +75,6 @@ describe("an archive of Weave's images", () => {
       "got none named me/weavedb:3.0.2; run docker save --output weave.tar me/weave:3.0.2",
     );
   });
-});
-
-it("a package gets another dependency, whether it has one or not", () => {
-  expect(addDependency("Package: a\nDepends: b, c\n", "nodejs")).toBe("Package: a\nDepends: nodejs, b, c\n");
-  expect(addDependency("Package: a\n", "nodejs")).toBe("Depends: nodejs\nPackage: a\n");
 });
 
 it("real programs are tried with the packages of a node", () => {

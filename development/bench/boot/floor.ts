@@ -1,7 +1,6 @@
 import { gzipSync } from "node:zlib";
 import type { PlannedMachine } from "../../../__tests__/drills/refusals/planned-machines";
 import { RefusedMachine } from "../../../__tests__/drills/refusals/refused-machine";
-import { hostNode } from "../../../simulation/lab/host-node";
 import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
@@ -31,9 +30,7 @@ async function bootPlain(
   role: PlannedMachine["role"],
   index: number,
 ): Promise<void> {
-  // If the lab mounts your Node at /usr/bin/node, nodes skip the package, and dpkg could not unpack it.
-  const common = hostNode() === undefined ? `${PACKAGES} nodejs` : PACKAGES;
-  const packages = role === "master" ? `${common} zookeeper` : common;
+  const packages = role === "master" ? `${PACKAGES} zookeeper` : PACKAGES;
   const install = `apt-get update && apt-get install --yes --no-install-recommends ${packages}`;
   const config = { runcmd: [["env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", install]] };
   const userData = gzipSync(`#cloud-config\n${JSON.stringify(config)}\n`).toString("base64");

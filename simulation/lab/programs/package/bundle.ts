@@ -34,9 +34,6 @@ export const WEAVE_ROUTER: Program = {
 
 export const MESOS_DNS: Program = { name: "mesos-dns", entry: "mesos-dns/main.ts" };
 
-/** Node 18, as Debian 12 has it. */
-const TARGET = "node18";
-
 /** Bundles a program to one executable file in a directory, with the files it reads beside it. */
 export async function bundle({ name, entry, files = [] }: Program, directory: string): Promise<void> {
   fs.mkdirSync(directory, { recursive: true });
@@ -46,7 +43,7 @@ export async function bundle({ name, entry, files = [] }: Program, directory: st
     outfile,
     bundle: true,
     platform: "node",
-    target: TARGET,
+    target: "node26",
     banner: { js: "#!/usr/bin/node" },
     logLevel: "error",
   });

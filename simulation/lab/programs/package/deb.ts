@@ -38,28 +38,6 @@ export async function describeDeb(file: string): Promise<Pick<Deb, "name" | "ver
   return { name, version };
 }
 
-/** Copies a package to a directory, and makes the copy depend on another package. */
-export async function withDependency(file: string, name: string, directory: string): Promise<string> {
-  const root = fs.mkdtempSync(path.join(directory, "deb-"));
-  const target = path.join(directory, path.basename(file));
-  try {
-    await run("dpkg-deb", ["--raw-extract", file, root]);
-    const controlFile = path.join(root, "DEBIAN/control");
-    fs.writeFileSync(controlFile, addDependency(fs.readFileSync(controlFile, "utf8"), name));
-    await run("dpkg-deb", ["--root-owner-group", "-Zzstd", "-z1", "--build", root, target]);
-    return target;
-  } finally {
-    fs.rmSync(root, { recursive: true, force: true });
-  }
-}
-
-/** Adds a dependency to the file `control` of a package. */
-export function addDependency(controlFile: string, name: string): string {
-  return /^Depends:/m.test(controlFile)
-    ? controlFile.replace(/^Depends:/m, `Depends: ${name},`)
-    : controlFile.replace(/^Package:/m, `Depends: ${name}\nPackage:`);
-}
-
 function control({ name, version, build = "", depends, description }: Deb): string {
   return [
     `Package: ${name}`,

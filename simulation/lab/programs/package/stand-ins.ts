@@ -2,12 +2,13 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { IMAGES } from "../../../mesos/image";
+import { hostNodeArchive } from "../../host-node";
 import { addWeaveImages } from "./docker-archive";
 import type { RealPrograms } from "../../real-programs/program-folder";
 import { DEFAULT_SYSTEM, type MesosBuild, type SystemName, SYSTEMS } from "../../systems";
 import { buildRepository, KEY_FILE } from "./apt-repository";
 import { bundle, MESOS_DNS, MESOS_PROGRAMS, WEAVE_ROUTER } from "./bundle";
-import { buildDeb, type Deb, describeDeb, withDependency } from "./deb";
+import { buildDeb, type Deb, describeDeb } from "./deb";
 import { debianFiles } from "./debian-files";
 import { buildRegistry } from "./image-registry";
 
@@ -20,6 +21,7 @@ export interface StandInRoutes {
   readonly mesosDns: readonly Route[];
   readonly weave: readonly Route[];
   readonly weaveImages: readonly Route[];
+  readonly node: readonly Route[];
 }
 
 /** Folder of the stand-ins, and the URL at which machines find them. */
@@ -28,7 +30,7 @@ export interface StandInPlace {
   readonly directory: string;
   /** Its URL, without a slash at the end. */
   readonly baseUrl: string;
-  /** Folder for the files of Debian packages, which are downloaded only once. */
+  /** Folder for the files of Debian packages and the archive of Node, which are made only once. */
   readonly cache: string;
   /**
    * System of the machines that install the packages.
@@ -36,12 +38,6 @@ export interface StandInPlace {
    * @default "debian-12"
    */
   readonly system?: SystemName;
-  /**
-   * Whether the machines have Node.js already, on which the stand-ins run.
-   *
-   * @default false
-   */
-  readonly hasNode?: boolean;
 }
 
 const MESOS_HOME = "usr/libexec/mesos-stand-in";
@@ -58,16 +54,12 @@ const MESOS_DEPENDS = ["jq", "libapr1", "libsvn1"];
  * @param real programs to take instead of stand-ins
  */
 export async function buildStandIns(place: StandInPlace, real: RealPrograms = {}): Promise<StandInRoutes> {
-  const { directory, baseUrl, system = DEFAULT_SYSTEM, hasNode = false } = place;
+  const { directory, baseUrl, system = DEFAULT_SYSTEM } = place;
   const build = SYSTEMS[system].mesos;
   fs.rmSync(directory, { recursive: true, force: true });
   fs.mkdirSync(directory, { recursive: true });
-  const node = hasNode ? [] : ["nodejs"];
-  // the other stand-ins run on Node.js, which a real package does not install
-  const realMesos = async (file: string): Promise<string> =>
-    hasNode ? copyTo(directory, file) : withDependency(file, "nodejs", directory);
-  const mesos = await (real.mesos ? realMesos(real.mesos) : buildDeb(mesosDeb(build, node), directory));
-  const dns = real.mesosDns ? copyTo(directory, real.mesosDns) : await buildDeb(mesosDnsDeb(node), directory);
+  const mesos = real.mesos ? copyTo(directory, real.mesos) : await buildDeb(mesosDeb(build), directory);
+  const dns = real.mesosDns ? copyTo(directory, real.mesosDns) : await buildDeb(mesosDnsDeb(), directory);
   const debs = [mesos, dns].filter(isDeb);
   const { fingerprint } = await buildRepository(debs, build.codename, path.join(directory, "repository"));
   const weave = copyTo(directory, real.weave?.script ?? path.join(__dirname, "../weave/image/weave"));
@@ -96,6 +88,7 @@ export async function buildStandIns(place: StandInPlace, real: RealPrograms = {}
     mesos: await routes(mesos),
     mesosDns: await routes(dns),
     weave: [download(weave)],
+    node: [download(copyTo(directory, await hostNodeArchive(place.cache)))],
     weaveImages: images.map((image) => ({ kind: "image", image: `${new URL(baseUrl).host}/${image}` })),
   };
 }
@@ -110,12 +103,12 @@ function copyTo(directory: string, file: string): string {
   return target;
 }
 
-function mesosDeb({ suffix, libevent }: MesosBuild, node: readonly string[]): Deb {
+function mesosDeb({ suffix, libevent }: MesosBuild): Deb {
   return {
     name: "aventer-mesos",
     version: "1.11.0-0.7.1",
     build: suffix,
-    depends: [...node, ...MESOS_DEPENDS, ...libevent],
+    depends: [...MESOS_DEPENDS, ...libevent],
     description: "stands in for Mesos in the lab",
     async fill(root) {
       const home = path.join(root, MESOS_HOME);
@@ -131,11 +124,11 @@ function mesosDeb({ suffix, libevent }: MesosBuild, node: readonly string[]): De
   };
 }
 
-function mesosDnsDeb(node: readonly string[]): Deb {
+function mesosDnsDeb(): Deb {
   return {
     name: "mesos-dns",
     version: "0.9.0",
-    depends: [...node, "libc6"],
+    depends: ["libc6"],
     description: "stands in for Mesos-DNS in the lab",
     fill: (root) => bundle(MESOS_DNS, path.join(root, "usr/bin")),
   };
