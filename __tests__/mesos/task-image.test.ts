@@ -178,6 +178,7 @@ describe("TaskImage.fromFolder", () => {
     expect(JSON.stringify(waiting)).toContain(build.triggers.image);
     expect(waiting[0]?.[1].depends_on).toContain(`null_resource.${waiting[1]?.[0]}`);
     expect(synth()).toEqual(resources);
+    expect(stepInput(build, "deploy-image")?.task).toBe("web/Job");
     const path = stepInput(build, "deploy-image")?.build.files ?? "";
     const files = join(folder, "cdktf.out/stacks/web", path);
     expect(fs.readdirSync(join(files, "context"), { recursive: true }).sort()).toEqual([

@@ -4,9 +4,12 @@ import { randomInt } from "node:crypto";
 import * as fs from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 
+import { sha256 } from "../../lib/contracts/hash";
 import { programText } from "../../lib/machine/programs";
 import { FORMAT_OPTION } from "../../lib/contracts/format";
+import { PROMOTED_VARIABLE } from "../../lib/contracts/image-build";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
 import { makeKeyPair } from "../../simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../simulation/mesos/http/assets";
@@ -92,12 +95,20 @@ describe("an image from a folder", () => {
 
   const DOCKERFILE = "FROM scratch\nCOPY library /\nARG TEXT\nENV TEXT=$TEXT\nCOPY version /\n";
 
-  function deploy(version: number, { builder = "buildah", dockerfile = DOCKERFILE } = {}): Promise<Run> {
+  function deploy(
+    version: number,
+    { builder = "buildah", dockerfile = DOCKERFILE, promoted = {} } = {},
+  ): Promise<Run> {
     computer.write("files/Dockerfile", dockerfile);
     computer.write("files/context/version", `version ${version}`);
     const build = { name: "web", tag: imageOf(version).slice(-16), files: "files" };
-    const env = { CDKTF_MESOS_BUILDER: builder, CONTAINERS_STORAGE_CONF: computer.path("storage.conf") };
-    return runStep(computer, "deploy-image", { access: accessTo("~/key", HOSTS), root: "/ROOT", build }, env);
+    const env = {
+      CDKTF_MESOS_BUILDER: builder,
+      CONTAINERS_STORAGE_CONF: computer.path("storage.conf"),
+      [PROMOTED_VARIABLE]: JSON.stringify(promoted),
+    };
+    const input = { access: accessTo("~/key", HOSTS), root: "/ROOT", task: "shop/Web", build };
+    return runStep(computer, "deploy-image", input, env);
   }
 
   const failed = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) as string });
@@ -259,5 +270,32 @@ describe("an image from a folder", () => {
 
     await launcher(master, "keep-images", "remove", FORMAT_OPTION);
     expect(["usr", "launcher/images"].filter((path) => fs.existsSync(master.path(path)))).toEqual([]);
+  });
+
+  it("uploads no layer if one is too large for masters with TLS, and has no limit without TLS", async () => {
+    // A promoted image needs no build, so a sparse file can be its layer.
+    const layers = ["small", "large"];
+    fs.mkdirSync(computer.path("saved"));
+    for (const layer of layers) fs.writeFileSync(computer.path("saved", layer), gzipSync("small"));
+    fs.truncateSync(computer.path("saved/large"), 2 ** 31);
+    const rootfs = { diff_ids: layers.map((layer) => `sha256:${sha256(layer)}`) };
+    computer.write("saved/configuration", JSON.stringify({ architecture: "amd64", rootfs }));
+    computer.write("saved/manifest.json", JSON.stringify([{ Config: "configuration", Layers: layers }]));
+    const promoted = { [imageOf(9).slice(-16)]: { digest: "", folder: computer.path("saved") } };
+    // The connection breaks after 50 bytes of a layer.
+    computer.write("broken", "");
+
+    expect(await deploy(9, { promoted })).toMatchObject(failed("uploading layer 2, 2147484 kB"));
+
+    for (const master of masters) {
+      fs.rmSync(master.path("launcher/images/blobs"), { recursive: true });
+      master.write("etc/cdktf-mesos/secrets/curl", 'proto-default = "https"');
+    }
+    expect(await deploy(9, { promoted })).toMatchObject(
+      failed(
+        "shop/Web: 'image' must have compressed layers under 2048 MiB, as masters with TLS cannot serve larger ones, got 2048 MiB in layer 2 of 2; split",
+      ),
+    );
+    expect(masters.flatMap((one) => fs.readdirSync(one.path("launcher/images/blobs")))).toEqual([]);
   });
 });

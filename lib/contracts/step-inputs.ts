@@ -44,8 +44,12 @@ export interface StepInputs extends DeployStepInputs {
     readonly after: readonly string[];
   };
   "upload-files": MountedUploads & { readonly verb: "upload" | "settle" };
-  /** Without a repository, the masters keep the image. */
-  "deploy-image": OnMachine & { readonly build: ImageBuild; readonly ecr?: EcrRepository };
+  /** Without a repository, the masters keep the image. `task` is the construct path of the first task that uses it. */
+  "deploy-image": OnMachine & {
+    readonly task: string;
+    readonly build: ImageBuild;
+    readonly ecr?: EcrRepository;
+  };
   "try-builds": OnMachine & { readonly service: string; readonly builds: readonly ImageBuild[] };
   /** `record` and `memory` name resources, and `hash` is that of the declared record. `id` is that of the resource that the step creates. */
   "check-data": {

@@ -193,6 +193,23 @@ describe("keep-images", () => {
     });
   });
 
+  it.each([
+    ["https", 2 ** 31 - 1, []],
+    ["https", 2 ** 31, [{ number: 1, digest: digestOf("base"), maxBytes: 2 ** 31 - 1 }]],
+    ["http", 2 ** 32, []],
+  ])(
+    "counts a stored layer only if Mesos can serve it: by %s, %d bytes",
+    async (protocol, bytes, missing) => {
+      await disk.add("a", "base");
+      fs.truncateSync(join(disk.images, "blobs", digestOf("base")), bytes);
+      const { secrets } = pathsOf(join(disk.folder, "launcher"), disk.folder);
+      fs.mkdirSync(secrets, { recursive: true });
+      fs.writeFileSync(join(secrets, "curl"), `proto-default = "${protocol}"\n`);
+
+      expect(await disk.missing(["base"])).toEqual(missing);
+    },
+  );
+
   it.each(["manifests/web:a", `blobs/${digestOf("base")}`])(
     "asks again for an image whose %s is empty",
     async (file) => {

@@ -22,9 +22,11 @@ import { whileRebooting } from "./reboots";
 import { inTurn, ownSeat, scratchFolder } from "./terraform-run";
 import { routine } from "./report";
 
-export function deployImage({ build, ecr, ...masters }: StepInputs["deploy-image"]): Promise<void> {
+export function deployImage({ task, build, ecr, ...masters }: StepInputs["deploy-image"]): Promise<void> {
   return withLaunchers(masters, (connection) =>
-    ecr ? pushToEcr(connection.launchers, build, ecr) : uploadToMasters(connection, build, masters.root),
+    ecr
+      ? pushToEcr(connection.launchers, build, ecr)
+      : uploadToMasters(connection, build, masters.root, task),
   );
 }
 
@@ -43,6 +45,7 @@ async function uploadToMasters(
   { launchers, machines }: Connection,
   build: ImageBuild,
   root: string,
+  task: string,
 ): Promise<void> {
   const image = `${FOLDER_REGISTRY}/${build.name}:${build.tag}`;
   const [name, promoted] = [path.basename(image), promotedImage(build)];
@@ -58,7 +61,7 @@ async function uploadToMasters(
         throw new Error(`${name}: the masters no longer have the tested image; deploy again`);
       const folder = promoted?.folder ?? (await buildInto(scratchFolder(), image, build));
       const master = (machines.find((_, index) => answers[index]?.isLeading) ?? machines[0]) as Machine;
-      await upload(launchers, { master, root, image, folder });
+      await upload(launchers, { master, root, task, image, folder });
     });
   }
   if (isStored()) routine(`${name}: a master has it, so nothing is built`);
@@ -79,18 +82,42 @@ async function buildInto(folder: string, image: string, { files }: ImageBuild): 
   return folder;
 }
 
-/** An upload that breaks keeps its whole layers, so the next one goes on from there. */
+/**
+ * An upload that breaks keeps its whole layers, so the next one goes on from there.
+ *
+ * @throws Error before the first upload, if the master could not serve one of the layers
+ */
 async function upload(
   launchers: Launchers,
-  { master, root, image, folder }: { master: Machine; root: string; image: string; folder: string },
+  {
+    master,
+    root,
+    task,
+    image,
+    folder,
+  }: { master: Machine } & Record<"root" | "task" | "image" | "folder", string>,
 ): Promise<void> {
   const read = (file: string) => fs.readFileSync(path.join(folder, file), "utf8");
   const [{ Config, Layers }] = JSON.parse(read("manifest.json")) as [{ Config: string; Layers: string[] }];
   const [configuration, name] = [read(Config), path.basename(image)];
   const missing = await launchers.among([master.record], "missing-layers", { configuration });
-  for (const { number, digest } of missing) {
-    const file = await inGzip(path.join(folder, Layers[number - 1] ?? ""), path.join(folder, "packed"));
-    const step = `uploading layer ${number}, ${Math.ceil(fs.statSync(file).size / 1000)} kB`;
+  const packed = [];
+  for (const { number, digest, maxBytes = Infinity } of missing) {
+    const file = await inGzip(
+      path.join(folder, Layers[number - 1] ?? ""),
+      path.join(folder, `packed-${number}`),
+    );
+    const bytes = fs.statSync(file).size;
+    if (bytes > maxBytes)
+      throw new Error(
+        `${task}: 'image' must have compressed layers under ${mibOf(maxBytes + 1)} MiB, as masters with TLS cannot serve larger ones, ` +
+          `got ${mibOf(bytes)} MiB in layer ${number} of ${Layers.length}; split its COPY or RUN step, push the image to a registry ` +
+          "and name it, or on AWS give TaskImage.fromFolder 'store: ImageStore.ECR'",
+      );
+    packed.push({ number, digest, file, bytes });
+  }
+  for (const { number, digest, file, bytes } of packed) {
+    const step = `uploading layer ${number}, ${Math.ceil(bytes / 1000)} kB`;
     routine(`${name}: ${step}`, step);
     const command = ["sudo", `${root}/bin/keep-images`, FORMAT_OPTION, "receive", digest]
       .map(shellWord)
@@ -101,6 +128,8 @@ async function upload(
   await launchers.among([master.record], "add-image", { image, configuration });
   routine(`${name}: ${missing.length} of ${Layers.length} layers were new`);
 }
+
+const mibOf = (bytes: number): number => Math.floor(bytes / 2 ** 20);
 
 /** Docker with containerd's store saves layers as the registry had them. @returns the layer itself, or the target */
 async function inGzip(layer: string, target: string): Promise<string> {

@@ -6,6 +6,15 @@ export interface StoredVersion {
   readonly image: string;
 }
 
+/** A layer that a master needs. */
+export interface MissingLayer {
+  /** Its first position in the image, counted from 1. */
+  readonly number: number;
+  readonly digest: string;
+  /** The largest size, packed by gzip, that the master can serve. Without TLS there is no limit. */
+  readonly maxBytes?: number;
+}
+
 /** The requests with which a deploy brings an image to the masters. */
 export interface ImageStoreRequests {
   /** Makes the master serve images. An image with the same tag under another name is the same. `versions` are those of all images. */
@@ -19,10 +28,10 @@ export interface ImageStoreRequests {
       readonly isLeading: boolean;
     };
   };
-  /** Takes the configuration of an image. Its layers are numbered from 1. */
+  /** Takes the configuration of an image. */
   "missing-layers": {
     params: { readonly configuration: string };
-    result: readonly { readonly number: number; readonly digest: string }[];
+    result: readonly MissingLayer[];
   };
   /** The configuration of a stored image, and the paths of its layers; null if this master lacks it. */
   "locate-image": {

@@ -5,18 +5,26 @@ import { dirname } from "path";
 import { pipeline, type Readable, Writable } from "stream";
 import { createGunzip } from "zlib";
 import { attempt } from "../../../lib/contracts/attempt";
+import { parseCurlSettings, usesTls } from "../../runtime/system/curl-settings";
 import { sendToMesos } from "../../runtime/system/mesos-http";
 import { nodeDisk } from "../../runtime/system/node-disk";
 import type { Host } from "../../runtime/system/ports";
 
 const DOWNLOAD_MS = 3600_000;
 const SILENT_MS = 60_000;
+/**
+ * With TLS, Mesos hands libevent a file in one piece, whose length OpenSSL takes as an `int`. Of a larger file it sends only the headers,
+ * and it serves no ranges.
+ */
+const MAX_TLS_BYTES = 2 ** 31 - 1;
 
 export interface LargeFiles {
   /** Writes standard input to a file. */
   saveInput(path: string): Promise<void>;
   /** Writes what a master serves to a file. The result is false unless all of it has come. */
   download(host: Host, endpoint: string, urlPath: string, path: string): Promise<boolean>;
+  /** The size of the largest file that the masters can serve, or undefined if there is no limit. */
+  maxServedBytes(host: Host): number | undefined;
   /** The SHA-256 of the content of a gzip file, or undefined if that is damaged. */
   unpackedHash(path: string): Promise<string | undefined>;
   /** Afterwards, the file outlasts a loss of power. */
@@ -41,6 +49,8 @@ export function nodeLargeFiles(input: () => Readable = () => process.stdin): Lar
       if (error !== undefined) throw error;
     },
     download,
+    maxServedBytes: ({ files, paths }) =>
+      usesTls(parseCurlSettings(files.read(`${paths.secrets}/curl`))) ? MAX_TLS_BYTES : undefined,
     unpackedHash(path) {
       const hash = createHash("sha256");
       const sink = new Writable({ write: (chunk: Buffer, _, next) => (hash.update(chunk), next()) });

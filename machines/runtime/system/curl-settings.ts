@@ -17,3 +17,8 @@ export function parseCurlSettings(text = ""): Map<string, string> {
     ]),
   );
 }
+
+/** Whether a machine with these settings reaches Mesos by TLS. */
+export function usesTls(settings: ReadonlyMap<string, string>): boolean {
+  return settings.get("proto-default") === "https";
+}

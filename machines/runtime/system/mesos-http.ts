@@ -1,6 +1,6 @@
 /** Requests to masters and agents, with the passwords and the certificate of this machine. */
 import * as http from "http";
-import { parseCurlSettings } from "./curl-settings";
+import { parseCurlSettings, usesTls } from "./curl-settings";
 import type { Store } from "./ports";
 
 const CONNECT_MS = 2000;
@@ -28,7 +28,7 @@ export function sendToMesos({ files, paths }: Store, request: HttpRequest): http
   const settings = parseCurlSettings(files.read(`${paths.secrets}/curl`));
   const secret = request.as === "launcher" ? files.read(`${paths.secrets}/launcher-secret`) : undefined;
   const [ca, cert, key] = ["cacert", "cert", "key"].map((name) => files.read(settings.get(name) ?? ""));
-  const isSecure = settings.get("proto-default") === "https";
+  const isSecure = usesTls(settings);
   const type = typeof body === "string" ? "application/x-www-form-urlencoded" : "application/json";
   const options = {
     method: body === undefined ? "GET" : "POST",

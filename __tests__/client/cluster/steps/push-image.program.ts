@@ -66,7 +66,7 @@ describe("an image for Amazon ECR", () => {
     return runStep(
       sandbox,
       "deploy-image",
-      { access, root: "/opt/launcher", build, ecr },
+      { access, root: "/opt/launcher", task: "shop/Web", build, ecr },
       { TMPDIR: sandbox.path("tmp"), ...env },
     );
   }

@@ -68,7 +68,7 @@ export class FolderImages extends Construct {
     }
     if (plan.store === ImageStore.MASTERS && this.launcher.isPlainMesos)
       throw plainMesosRefusal(task, "image", "push the image to a registry, and name it");
-    const known = this.byName.get(plan.name) ?? this.deploy(plan);
+    const known = this.byName.get(plan.name) ?? this.deploy(task, plan);
     if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
       throw new PropertyError(
         task,
@@ -132,7 +132,7 @@ export class FolderImages extends Construct {
   }
 
   /** A new master and a repair replace the resource too. It builds only if the store lacks the image. */
-  private deploy(plan: ImagePlan): DeployedImage {
+  private deploy(task: Construct, plan: ImagePlan): DeployedImage {
     const { launcher } = this;
     const scope = new Construct(this, plan.name);
     const build = { name: plan.name, tag: plan.tag, files: new BuildFiles(scope, "Files", plan).path };
@@ -144,7 +144,9 @@ export class FolderImages extends Construct {
     const resource = new NullResource(scope, "Resource", {
       triggers: { image, ...launcherTriggers(launcher) },
       dependsOn: launcher.files.upload(),
-      provisioners: [localStep(scope, "deploy-image", { ...onMasters(launcher), build, ecr })],
+      provisioners: [
+        localStep(scope, "deploy-image", { ...onMasters(launcher), task: task.node.path, build, ecr }),
+      ],
     });
     const tasks: string[] = [];
     withMetadata(resource, () => ({ image: { build, tasks } }));

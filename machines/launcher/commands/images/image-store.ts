@@ -8,6 +8,7 @@
  */
 import { randomBytes } from "crypto";
 import { sha256 } from "../../../../lib/contracts/hash";
+import type { MissingLayer } from "../../../../lib/contracts/requests/image-store";
 import { parseJson } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import { isDigest } from "../../pins/pins";
@@ -62,13 +63,15 @@ export class ImageStore {
     return configuration && this.refresh(`manifests/${image}`) ? { configuration, layers } : undefined;
   }
 
-  /** The layers of a configuration that are not here, each with its first position, counted from 1. */
-  public missing(configuration: string): Map<string, number> {
-    const missing = new Map<string, number>();
-    layersOf(configuration).forEach((digest, index) => {
-      if (!missing.has(digest) && !this.refresh(`blobs/${digest}`)) missing.set(digest, index + 1);
-    });
-    return missing;
+  /** The layers of a configuration that the master cannot serve, each once. One that is here may be too large, since TLS was turned on. */
+  public missing(configuration: string): MissingLayer[] {
+    const maxBytes = this.large.maxServedBytes(this.host);
+    const isServed = (blob: string): boolean =>
+      this.refresh(blob) && (this.large.stat(`${this.folder}/${blob}`)?.bytes ?? 0) <= (maxBytes ?? Infinity);
+    const layers = layersOf(configuration);
+    return [...new Set(layers)]
+      .filter((digest) => !isServed(`blobs/${digest}`))
+      .map((digest) => ({ number: layers.indexOf(digest) + 1, digest, maxBytes }));
   }
 
   /** Reads a packed layer from standard input. A broken connection looks like the end of the input, so the digest is checked. */
@@ -86,7 +89,7 @@ export class ImageStore {
   /** Adds an image whose layers are here, unless another deploy has been faster. Mesos refuses a manifest without sizes. */
   public async add(image: string, configuration: string): Promise<void> {
     if (await this.has(image)) return;
-    if (this.missing(configuration).size > 0)
+    if (this.missing(configuration).length > 0)
       throw new Failure(`a layer of ${image} is missing; deploy again`);
     const own = `sha256:${sha256(configuration)}`;
     await this.put(`blobs/${own}`, configuration);

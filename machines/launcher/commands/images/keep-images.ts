@@ -55,9 +55,7 @@ export function imageStoreHandlers(large: LargeFiles): Handlers<ImageStoreReques
         isLeading: await leadsNow(context),
       };
     }),
-    "missing-layers": withStore(async (_, store, { configuration }) =>
-      [...store.missing(configuration)].map(([digest, number]) => ({ number, digest })),
-    ),
+    "missing-layers": withStore(async (_, store, { configuration }) => store.missing(configuration)),
     "locate-image": withStore(async (_, store, { image }) => store.locate(storedName(image)) ?? null),
     "add-image": withStore(async (_, store, { image, configuration }) => {
       await store.add(storedName(image), configuration);
