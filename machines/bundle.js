@@ -28,6 +28,12 @@ const STEP_SOURCES = [
 const STEP_SCRIPTS = {
   "close-logins": ["client/cluster/bin/close-logins"],
   "keep-state": ["client/cluster/bin/keep-state"],
+  "update-node-js": [
+    ...["node", "apt", "artifacts", "download"].map(
+      (name) => `lib/machine/rootfs/common/opt/cdktf-mesos/lib/${name}.sh`,
+    ),
+    "client/cluster/bin/update-node-js",
+  ],
   "correct-host": [
     "cli/migration/bin/prepare-removal",
     "lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
@@ -35,8 +41,9 @@ const STEP_SCRIPTS = {
   ],
 };
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
-/** Ubuntu 22.04 has this version. */
-const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node12.22" };
+const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node26" };
+/** `cp` must work before a cluster's upgrade, when an agent has only the Node of its system. That of Ubuntu 22.04 is the oldest. */
+const IN_SESSIONS = { ...ON_MACHINES, target: "node12.22" };
 const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node26" };
 const KEEP_MS = 24 * 3600 * 1000;
 
@@ -161,6 +168,7 @@ if (require.main === module) {
       },
       join(folder, "../../machine/upload-bundle"),
       true,
+      IN_SESSIONS,
     );
     bundle({ backup: "machines/agent/backups/main.ts" }, join(folder, "../../machine/backup-bundle"), true);
     const local = join(folder, "../ssh/step-bundle");

@@ -74,7 +74,7 @@ describe("a group of agents", () => {
 
     for (const type of Object.keys(before)) {
       for (const [id, block] of Object.entries(before[type] as Block)) {
-        if (/Join_Ready|Teardown_Agents/.test(id)) continue;
+        if (/Join_Ready|Join_NodeJs|Teardown_Agents/.test(id)) continue;
         expect(after[type][id]).toEqual(block);
       }
     }

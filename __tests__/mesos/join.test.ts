@@ -1,6 +1,8 @@
 import { TerraformVariable } from "cdktf";
 
 import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
+import { ArtifactSource } from "../../lib/machine/artifact-source";
+import { runsStep } from "../support/steps";
 import { connectingById, connectionOf, keyOf } from "../support/connecting";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block } from "../support/template";
@@ -32,13 +34,14 @@ function receiving(agents: RegExp): unknown {
 }
 
 describe("Join", () => {
-  it("has one resource for each machine, and one for the cluster", () => {
+  it("has one resource for each machine, one for their Node, and one for the cluster", () => {
     expect(Object.keys(joining({ masterCount: 3, agentCount: 2 })).sort()).toEqual([
       "Agent1",
       "Agent2",
       "Master1",
       "Master2",
       "Master3",
+      "NodeJs_Update",
       "Ready",
     ]);
   });
@@ -80,6 +83,7 @@ describe("Join", () => {
             destination: ".cdktf-mesos/node-files",
           },
         },
+        runsStep("install-node-js"),
         {
           "remote-exec": {
             connection,
@@ -107,7 +111,7 @@ describe("Join", () => {
       instance_id: "${aws_instance.Cluster_Agents_Agent1_701C7305.id}",
     });
     expect(Agent1.provisioner[1].file.content).toMatch(/^WEAVE_PASSWORD=.*\nMESOS_AGENT_SECRET=/);
-    expect(Agent1.provisioner[3]["remote-exec"].inline[1]).toEqual(receiving(/(?:)/));
+    expect(Agent1.provisioner[4]["remote-exec"].inline[1]).toEqual(receiving(/(?:)/));
     expect(after(Agent1)).toEqual([...REACH, "null_resource.Master1"]);
   });
 
@@ -138,7 +142,9 @@ describe("Join", () => {
       },
     ]);
     expect(after(Ready)).toEqual(
-      ["Master1", "Master2", "Master3", "Agent1", "Agent2"].map((name) => `null_resource.${name}`),
+      ["Master1", "Master2", "Master3", "Agent1", "Agent2", "NodeJs_Update"].map(
+        (name) => `null_resource.${name}`,
+      ),
     );
   });
 
@@ -186,8 +192,22 @@ describe("Join", () => {
     expect(keys(false)).toHaveLength(0);
   });
 
+  it("gives all machines another Node when its checksum changes, once they have joined", () => {
+    const [url, sha256] = ["https://example.com/node.tar.gz", "a".repeat(64)];
+    const { NodeJs_Update: update } = joining({
+      artifacts: { node: [ArtifactSource.download(url, { sha256 })] },
+    });
+    const access = { machines: [{}, {}, {}, {}] };
+
+    expect(update).toMatchObject({
+      triggers: { sha256 },
+      provisioner: [runsStep("install-node-js", { access, downloads: { x86_64: [{ url, sha256 }] } })],
+    });
+    expect(after(update)).toEqual(expect.arrayContaining(["null_resource.Master1", "null_resource.Agent3"]));
+  });
+
   it("keeps secrets out of everything that is printed or stored", () => {
-    const blocks = Object.values(joining());
+    const blocks = Object.values({ ...joining(), NodeJs_Update: [] }).flat();
     const loud = blocks.map(({ triggers, provisioner }) => [
       triggers,
       provisioner.map((block: Block) => block["remote-exec"]?.inline),

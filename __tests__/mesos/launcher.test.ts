@@ -1,8 +1,11 @@
-import { type TerraformStack, TerraformVariable } from "cdktf";
+import { TerraformStack, TerraformVariable } from "cdktf";
+import type { Construct } from "constructs";
 
+import type { DownloadRoute } from "../../lib/contracts/artifact-route";
 import { NODE_JS_DOWNLOADS } from "../../lib/machine/artifacts";
 import { directoryHash } from "../../lib/machine/script-directory";
 import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { MesosCluster } from "../../lib/mesos/cluster/aws/mesos-cluster";
 import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { sha256 } from "../../lib/contracts/hash";
@@ -13,10 +16,13 @@ import { readTemplate } from "../support/terraform-template";
 import { runsStep } from "../support/steps";
 
 const FILES = directoryHash(launcherFolder());
-const NODE = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
-const DOWNLOADS =
-  `x86_64 ${NODE_JS_DOWNLOADS.x86_64?.sha256} ${NODE}-x64.tar.gz ` +
-  `aarch64 ${NODE_JS_DOWNLOADS.aarch64?.sha256} ${NODE}-arm64.tar.gz`;
+
+/** The step that gives a master of another stack's cluster its Node. */
+const installsNode = (prefix = "https://") => {
+  const from = ({ url, sha256 }: DownloadRoute) => [{ url: url.replace("https://", prefix), sha256 }];
+  const downloads = { x86_64: from(NODE_JS_DOWNLOADS.x86_64), aarch64: from(NODE_JS_DOWNLOADS.aarch64) };
+  return runsStep("install-node-js", { downloads, isGuest: true });
+};
 
 function uploads(attributes: Partial<MesosClusterAttributes> = {}): Block[] {
   const stack = testStack();
@@ -36,6 +42,7 @@ describe("Launcher", () => {
           instance_id: `i-${number}`,
           master_url: url,
           root: "/opt/cdktf-mesos/launcher",
+          node: NODE_JS_DOWNLOADS.x86_64.sha256,
           launchers: "2",
           amendments: sha256(""),
         },
@@ -44,6 +51,7 @@ describe("Launcher", () => {
           "terraform_data.Cluster_Launcher_Format_0EA264FA",
         ],
         provisioner: [
+          installsNode(),
           runsStep("on-node", {
             access: { machines: [{ host: `198.51.100.${number}`, record: `i-${number}` }] },
             before: [
@@ -76,7 +84,7 @@ describe("Launcher", () => {
               connection: connectionTo(number),
               inline: [
                 expect.stringContaining("the upload is damaged"),
-                `sudo bash .cdktf-mesos/launcher/bin/install-launcher /opt/cdktf-mesos/launcher 2 ${DOWNLOADS}`,
+                `sudo bash .cdktf-mesos/launcher/bin/install-launcher /opt/cdktf-mesos/launcher 2`,
               ],
             },
           },
@@ -94,7 +102,7 @@ describe("Launcher", () => {
 
     expect(upload.triggers.root).toBe("/srv/cdktf_mesos-1.0/launcher");
     expect(upload.provisioner.at(-1)["remote-exec"].inline.at(-1)).toBe(
-      `sudo bash .cdktf-mesos/launcher/bin/install-launcher /srv/cdktf_mesos-1.0/launcher 2 ${DOWNLOADS}`,
+      `sudo bash .cdktf-mesos/launcher/bin/install-launcher /srv/cdktf_mesos-1.0/launcher 2`,
     );
   });
 
@@ -102,13 +110,14 @@ describe("Launcher", () => {
     expect(uploads({ repair: "${today}" })[0].triggers.repair).toBe("$${today}");
   });
 
-  it("downloads Node from the cluster's mirror", () => {
-    const stack = testStack();
-    const cluster = testCluster(stack, { artifactMirror: "https://mirror.example/files/" });
-    new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx" });
+  it("downloads Node from the mirror of a cluster in another stack", () => {
+    const home = testStack();
+    const cluster = testCluster(home, { artifactMirror: "https://mirror.example/files/" });
+    const stack = new TerraformStack(home.node.root as Construct, "application");
+    MesosCluster.fromCluster(stack, "Cluster", cluster);
 
-    expect(JSON.stringify(configurationOf(stack))).toContain(
-      DOWNLOADS.replaceAll("https://", "https://mirror.example/files/"),
+    expect(Object.values(connectingById(stack))[0]?.provisioner[0]).toEqual(
+      installsNode("https://mirror.example/files/"),
     );
   });
 
@@ -116,7 +125,7 @@ describe("Launcher", () => {
     const [upload] = uploads({ masterUrl: "zk://${x}:2181/%{y}" });
 
     expect(upload.triggers.master_url).toBe("zk://$${x}:2181/%%{y}");
-    expect(upload.provisioner[1].file.content).toBe("zk://$${x}:2181/%%{y}");
+    expect(upload.provisioner[2].file.content).toBe("zk://$${x}:2181/%%{y}");
   });
 
   it("follows a master's URL that Terraform knows", () => {
@@ -124,7 +133,7 @@ describe("Launcher", () => {
     importedCluster(stack, { masterUrl: new TerraformVariable(stack, "url", {}).stringValue });
     const [upload]: Block[] = Object.values(connectingById(stack));
 
-    expect([upload.triggers.master_url, upload.provisioner[1].file.content]).toEqual([
+    expect([upload.triggers.master_url, upload.provisioner[2].file.content]).toEqual([
       "${var.url}",
       "${var.url}",
     ]);
@@ -142,7 +151,7 @@ describe("Launcher", () => {
     };
 
     const [two, three] = [upload(), upload("other")];
-    expect(readTemplate(two.provisioner[2].file.content)).toBe(
+    expect(readTemplate(two.provisioner[3].file.content)).toBe(
       'api {"mayMove":true}\ndb {"restarts":["api"],"mayMove":true}\n',
     );
     expect(three.provisioner[2].file.content).toContain("\nother {");

@@ -44,7 +44,7 @@ beforeEach(async () => {
   for (const file of [PROGRAM, `${BIN}/volume-data`])
     for (const path of ["/opt/cdktf-mesos", "/run/"]) box.relocate(file, path);
   box.relocate(`${BIN}/back-up-volume`, "/opt/cdktf-mesos");
-  box.write("opt/cdktf-mesos/lib/programs.sh", `find_node() { echo ${process.execPath}; }`);
+  box.provideNode();
   createQuickRepository(box.path("repository"));
   box.command("volumes", 'if [[ $1 == status ]]; then echo "db ok"; fi');
   cpSync(box.path("bin/volumes"), box.path("opt/cdktf-mesos/bin/volumes"));

@@ -69,6 +69,7 @@ describe("an image from a folder", () => {
     agent.settings({ MASTERS: ["10.0.0.36", ...HOSTS].join(" ") });
     agent.write("etc/cdktf-mesos/secrets/curl", "");
     agent.write("opt/cdktf-mesos/lib/registry.js", programText("registry"));
+    agent.provideNode();
     agent.command("curl", curl);
     const cases = masters.map(({ directory }, index) => `*@${HOSTS[index]}*) master=${directory} ;;`);
     computer.command(

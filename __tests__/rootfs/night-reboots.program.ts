@@ -2,11 +2,10 @@
 import { once } from "node:events";
 import { utimesSync } from "node:fs";
 import { createServer, type Server } from "node:http";
+import { NODE_JS } from "../../lib/contracts/file-paths";
 import { programText } from "../../lib/machine/programs";
 import { agentJson, masterState } from "../launcher/support/mesos-state";
-import { fromConda } from "../support/conda";
 import { NodeSandbox } from "./node-sandbox";
-import { testWith } from "./test-with";
 
 const [FIRST, AGENT, OTHER] = ["10.0.0.4", "10.0.1.7", "10.0.1.10"];
 const PLAN = "etc/cdktf-mesos/reboots";
@@ -45,78 +44,57 @@ describe("the first master", () => {
     await once(server.listen(port, address), "listening");
   }
 
-  /** Installs a launcher that has a Node of its own. */
-  function provideNode(node: string): void {
-    sandbox.write("etc/systemd/system/mesos-launcher.folder", `${sandbox.path("launcher")}\n`);
-    sandbox.program("launcher/node", `CDKTF_MESOS_SYSTEM_FOLDER=${sandbox.directory} exec ${node} "$@"`);
-    sandbox.write("opt/cdktf-mesos/lib/reboots.js", programText("reboots"));
-  }
-
   beforeEach(() => {
     sandbox = new NodeSandbox("master");
     sandbox.settings({ MASTERS: master, NODE_ADDRESS: master });
     sandbox.command("curl", "exit 7");
-    // The system's only Node is too old.
-    sandbox.command("node", "echo v12.21.0");
-    append("programs", `type() { builtin type "$@" | grep ^${sandbox.directory}; }`);
+    sandbox.write("etc/systemd/system/mesos-launcher.folder", `${sandbox.path("launcher")}\n`);
+    sandbox.program(NODE_JS, `CDKTF_MESOS_SYSTEM_FOLDER=${sandbox.directory} exec ${process.execPath} "$@"`);
+    sandbox.write("opt/cdktf-mesos/lib/reboots.js", programText("reboots"));
   });
 
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
 
-  testWith(
-    "micromamba",
-    "drains an agent and publishes its order at the time of a zone, on the oldest Node",
-    async () => {
-      provideNode(process.execPath);
-      const inTokyo = (hours: number) =>
-        new Date(Date.now() + (9 + hours) * 3_600_000).toISOString().slice(11, 16);
-      const plan = (zone: string) =>
-        utimesSync(sandbox.write(PLAN, `1 1 ${inTokyo(-1)}-${inTokyo(1)} ${zone}\n`), 1, 1);
-      // A rule instead of a name, so that `date` needs no tzdata here.
-      sandbox.write("usr/share/zoneinfo/JST-9", "");
-      sandbox.write("etc/cdktf-mesos/secrets/curl", 'user = "operator:secret"\n');
-      sandbox.program("launcher/bin/status", "echo []");
-      sandbox.program("launcher/bin/relieve-agent", `echo "$1" >${sandbox.path("relieved")}`);
-      const slaves = [agentJson(1, { hostname: agent })];
-      const state = JSON.stringify(masterState([], { leader: `master@${master}:5050`, slaves }));
-      await serve(master, 5050, { "/state": state });
-      await serve(agent, 5051, { "/files/download?path=/slave/log": `needs ${agent} b1 host\n` });
-      const peer = (Name: string, other: string) => ({
-        Name,
-        NickName: Name,
-        Connections: [{ Name: other, Established: true }],
-      });
-      const weave = JSON.stringify({ Router: { Peers: [peer("m", "a"), peer("a", "m")] } });
+  it("drains an agent and publishes its order at the time of a zone", async () => {
+    const inTokyo = (hours: number) =>
+      new Date(Date.now() + (9 + hours) * 3_600_000).toISOString().slice(11, 16);
+    const plan = (zone: string) =>
+      utimesSync(sandbox.write(PLAN, `1 1 ${inTokyo(-1)}-${inTokyo(1)} ${zone}\n`), 1, 1);
+    // A rule instead of a name, so that `date` needs no tzdata here.
+    sandbox.write("usr/share/zoneinfo/JST-9", "");
+    sandbox.write("etc/cdktf-mesos/secrets/curl", 'user = "operator:secret"\n');
+    sandbox.program("launcher/bin/status", "echo []");
+    sandbox.program("launcher/bin/relieve-agent", `echo "$1" >${sandbox.path("relieved")}`);
+    const slaves = [agentJson(1, { hostname: agent })];
+    const state = JSON.stringify(masterState([], { leader: `master@${master}:5050`, slaves }));
+    await serve(master, 5050, { "/state": state });
+    await serve(agent, 5051, { "/files/download?path=/slave/log": `needs ${agent} b1 host\n` });
+    const peer = (Name: string, other: string) => ({
+      Name,
+      NickName: Name,
+      Connections: [{ Name: other, Established: true }],
+    });
+    const weave = JSON.stringify({ Router: { Peers: [peer("m", "a"), peer("a", "m")] } });
 
-      plan("UTC");
-      expect(await sandbox.node("order-reboots")).toEqual({
-        code: 0,
-        stdout: expect.stringMatching(/^rest [1-9]\d*\n$/),
-        stderr: "",
-      });
-      plan("JST-9");
-      expect((await sandbox.node("order-reboots")).stderr).toContain(
-        `a master was missing (no answer from ${master})`,
-      );
-      sandbox.command("curl", `case $* in */slaves) echo '${state}' ;; */report) echo '${weave}' ;; esac`);
-
-      // Only for this step, because that build takes a second to start.
-      provideNode(fromConda("node-12", "nodejs=12.22", "node"));
-      expect(await followFor(1)).toContain(`\nreboot ${agent} b1\n`);
-      provideNode(process.execPath);
-      expect(sandbox.read("relieved")).toBe(`${agent}\n`);
-      expect((await sandbox.node("order-reboots", "status")).stdout).toBe(
-        `${agent} is being rebooted for updates\n`,
-      );
-      expect(await sandbox.node("order-reboots", "hold")).toEqual({ code: 3, stdout: "", stderr: "" });
-      expect(await sandbox.node("order-reboots", "now")).toMatchObject({ code: 2, stdout: "" });
-    },
-  );
-
-  it("reports that it has no Node that is recent enough", async () => {
-    expect((await sandbox.node("order-reboots", "status")).stderr).toContain(
-      "the first master lacks Node 12.22 or newer",
+    plan("UTC");
+    expect(await sandbox.node("order-reboots")).toEqual({
+      code: 0,
+      stdout: expect.stringMatching(/^rest [1-9]\d*\n$/),
+      stderr: "",
+    });
+    plan("JST-9");
+    expect((await sandbox.node("order-reboots")).stderr).toContain(
+      `a master was missing (no answer from ${master})`,
     );
+    sandbox.command("curl", `case $* in */slaves) echo '${state}' ;; */report) echo '${weave}' ;; esac`);
+
+    expect(await followFor(1)).toContain(`\nreboot ${agent} b1\n`);
+    expect(sandbox.read("relieved")).toBe(`${agent}\n`);
+    expect((await sandbox.node("order-reboots", "status")).stdout).toBe(
+      `${agent} is being rebooted for updates\n`,
+    );
+    expect(await sandbox.node("order-reboots", "hold")).toEqual({ code: 3, stdout: "", stderr: "" });
+    expect(await sandbox.node("order-reboots", "now")).toMatchObject({ code: 2, stdout: "" });
   });
 
   it("checks ZooKeeper, and treats no machine as gone while AWS does not answer", async () => {

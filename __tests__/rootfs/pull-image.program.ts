@@ -22,6 +22,7 @@ describe("the curl of an agent", () => {
     sandbox = new NodeSandbox("agent");
     sandbox.write("etc/cdktf-mesos/secrets/docker.json", '{"auths":{}}');
     sandbox.write("opt/cdktf-mesos/lib/registry.js", programText("registry"));
+    sandbox.provideNode();
     sandbox.command("sleep", "");
   });
 

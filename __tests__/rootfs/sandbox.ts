@@ -1,7 +1,17 @@
 import { spawn } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { NODE_JS, NODE_JS_FOLDER } from "../../lib/contracts/file-paths";
 
 const LIB = join(__dirname, "../../lib");
 
@@ -74,6 +84,12 @@ export class Sandbox {
     const content = this.read(script);
     if (!content.includes(path)) throw new Error(`${script} does not name ${path}`);
     writeFileSync(this.path(script), content.replaceAll(path, this.path(path)));
+  }
+
+  /** Gives the machine our Node, for scripts whose paths are in the sandbox. */
+  provideNode(): void {
+    mkdirSync(this.path(NODE_JS_FOLDER), { recursive: true });
+    symlinkSync(process.execPath, this.path(NODE_JS));
   }
 
   start(script: string, args: string[], env: Record<string, string> = {}): Running {

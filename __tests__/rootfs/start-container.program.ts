@@ -1,5 +1,4 @@
 /** The wiring of a start. Its rules are in `machines/agent/start`. */
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
 import { MISFIT_FILE } from "../../lib/contracts/image-settings";
@@ -177,38 +176,9 @@ it.each<[string, Record<string, string>, string]>([
   },
 );
 
-it("Node gets its snapshot only while that has the time of its library", () => {
-  for (const name of ["libnode", "node.snapshot"]) container.write(`agent/${name}`);
-  fs.rmSync(container.path("agent/node"));
-  container.write("agent/node", '#!/bin/sh\necho "$@"\nexit 1\n', 0o755);
-  const optionsWith = (libraryTime: number) => {
-    fs.utimesSync(container.path("agent/node.snapshot"), 2000, 2000);
-    fs.utimesSync(container.path("agent/libnode"), libraryTime, libraryTime);
-    return container.start({ spec: {} }).stdout.includes("--snapshot-blob");
-  };
-
-  expect([1000, 2000, 3000].map(optionsWith)).toEqual([false, true, false]);
-});
-
 it("a task that does not fit its image leaves the reason in its sandbox, for the launcher", () => {
   const { status, stderr } = container.start({ spec: { user: "nobody" } });
 
   expect([status, `${container.read(`sandbox/${MISFIT_FILE}`)}\n`]).toEqual([1, stderr]);
   expect(stderr).toContain("the image has no 'nobody' in /etc/passwd");
-});
-
-it.each([
-  ["keeps a snapshot that Node accepts", 0, true],
-  ["removes a snapshot that is damaged, or of another Node", 1, false],
-])("the start of the agent %s", (_, exitCode, isKept) => {
-  for (const name of ["libnode", "node.snapshot"]) {
-    container.write(`agent/${name}`);
-    fs.utimesSync(container.path(`agent/${name}`), 2000, 2000);
-  }
-  fs.rmSync(container.path("agent/node"));
-  container.write("agent/node", `#!/bin/sh\nexit ${exitCode}\n`, 0o755);
-
-  spawnSync(container.path("agent/mesos-containerizer"), ["snapshot-node"]);
-
-  expect(fs.existsSync(container.path("agent/node.snapshot"))).toBe(isKept);
 });

@@ -31,7 +31,8 @@ describe("the secrets of a task", () => {
   beforeEach(() => {
     sandbox = new NodeSandbox("agent", "host");
     sandbox.write("opt/cdktf-mesos/lib/start.js", programText("start"));
-    fs.symlinkSync(process.execPath, sandbox.path("opt/cdktf-mesos/images/bin/node"));
+    sandbox.provideNode();
+    sandbox.relocate("opt/cdktf-mesos/images/bin/mesos-containerizer", "/opt/cdktf-mesos-node");
     sandbox.program(
       "opt/cdktf-mesos/images/bin/real/mesos-containerizer",
       'echo "$*" >&2; echo "$MESOS_CONTAINERIZER_LAUNCH_INFO"',

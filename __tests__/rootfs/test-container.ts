@@ -6,6 +6,7 @@ import type { FilledMount, FillRequest } from "../../lib/contracts/fill-request"
 import type { LaunchInfo } from "../../machines/agent/start/launch-info";
 import { type ContainerStart, START_VARIABLE } from "../../lib/contracts/container-spec";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../lib/contracts/image-settings";
+import { NODE_JS } from "../../lib/contracts/file-paths";
 import { programText } from "../../lib/machine/programs";
 import { shipped } from "./sandbox";
 
@@ -23,8 +24,9 @@ export function installPrograms(folder: string): string {
   const [opt, wrapper] = [join(folder, "opt/cdktf-mesos"), join(folder, "mesos-containerizer")];
   fs.cpSync(shipped("machine/rootfs/agent/opt/cdktf-mesos"), opt, { recursive: true });
   fs.writeFileSync(join(opt, "lib/start.js"), programText("start"));
-  fs.symlinkSync(join(opt, "images/bin/mesos-containerizer"), wrapper);
-  fs.symlinkSync(process.execPath, join(folder, "node"));
+  const script = join(opt, "images/bin/mesos-containerizer");
+  fs.writeFileSync(script, fs.readFileSync(script, "utf8").replace(NODE_JS, process.execPath));
+  fs.symlinkSync(script, wrapper);
   return wrapper;
 }
 

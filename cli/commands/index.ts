@@ -64,7 +64,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["change-passwords", "cluster", "Change the cluster's own passwords"],
     ["accept-host-key", "cluster", "Trust the new SSH host key of a machine"],
     ["lost-machines", "cluster", "Find machines on AWS that Terraform does not know"],
-    ["save-artifacts", "cluster", "Save Mesos and Weave, for machines that you add later"],
+    ["save-artifacts", "cluster", "Save Mesos, Weave and Node, for machines that you add later"],
     ["image", "project", "Build an AMI for AWS, so that machines boot faster"],
   ],
   "Checks and tests": [

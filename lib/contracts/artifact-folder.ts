@@ -1,16 +1,19 @@
 /**
- * The folder that `save-artifacts` writes: Weave's image, a package of Mesos for each system, and a list in the format of `sha256sum`.
+ * The folder that `save-artifacts` writes: Weave's image, a package of Mesos for each system, Node's archive, and a list in the format of `sha256sum`.
  */
-import { createHash } from "crypto";
-import * as fs from "fs";
-import { homedir } from "os";
-import { join } from "path";
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
 
 /** Name of the list. */
 export const CHECKSUMS = "SHA256SUMS";
 
 /** Name of Weave's image on machines. */
 export const WEAVE_FILE = "weave.tar.gz";
+
+/** Name of Node's archive on machines. It is the original, so machines take it only if it has the pinned checksum. A folder may lack it. */
+export const NODE_FILE = "node.tar.gz";
 
 /** The folder on a machine on AWS to which the files are uploaded, in the home of the SSH user. */
 export const SAVED_UPLOADS = ".cdktf-mesos/saved";
@@ -20,11 +23,11 @@ export const UNUSABLE_FOLDER =
   "The folder of 'artifactFolder' is missing or damaged; npx cdktf-mesos synth prints the details. " +
   "Restore it from a copy, save it again with npx cdktf-mesos save-artifacts, or remove the property.";
 
-const LINE = /^([0-9a-f]{64}) [ *][0-9a-f]{12}-(weave\.tar\.gz|mesos-[a-z]+-[\d.]+\.deb)$/;
+const LINE = /^([0-9a-f]{64}) [ *][0-9a-f]{12}-((?:weave|node)\.tar\.gz|mesos-[a-z]+-[\d.]+\.deb)$/;
 
 /** A file of the folder. */
 export interface SavedFile {
-  /** Its name on machines: `weave.tar.gz`, or one like `mesos-debian-13.deb`. */
+  /** Its name on machines: `weave.tar.gz`, `node.tar.gz`, or one like `mesos-debian-13.deb`. */
   readonly name: string;
   readonly sha256: string;
 }
@@ -58,7 +61,7 @@ export function listedFiles(folder: string): SavedFile[] {
   return lines.map((line, index) => {
     const [, sha256, name] = LINE.exec(line) ?? [];
     if (sha256 !== undefined && name !== undefined) return { name, sha256 };
-    throw new Error(`line ${index + 1} of ${CHECKSUMS} is not a checksum of Mesos or Weave`);
+    throw new Error(`line ${index + 1} of ${CHECKSUMS} is not a checksum of Mesos, Weave or Node`);
   });
 }
 
@@ -79,7 +82,7 @@ export function verifiedFiles(folder: string): SavedFile[] {
   const files = listedFiles(folder);
   const problems = files.flatMap((file) => damageOf(folder, file) ?? []);
   if (files.every(({ name }) => name !== WEAVE_FILE)) problems.push(`${CHECKSUMS} does not list Weave`);
-  if (files.every(({ name }) => name === WEAVE_FILE)) problems.push(`${CHECKSUMS} does not list Mesos`);
+  if (files.every(({ name }) => !name.endsWith(".deb"))) problems.push(`${CHECKSUMS} does not list Mesos`);
   if (problems.length > 0) throw new Error(problems.join(", and "));
   return files;
 }

@@ -3,6 +3,14 @@
 /** Path of the file that passes settings to all scripts on a node. */
 export const NODE_ENV_PATH = "/etc/cdktf-mesos/node.env";
 
+/** Folder of the Node on which our programs run. It is outside /opt/cdktf-mesos, so that it stays in a machine image. */
+export const NODE_JS_FOLDER = "/opt/cdktf-mesos-node";
+
+export const NODE_JS = `${NODE_JS_FOLDER}/node`;
+
+/** The file with the SHA-256 of that Node's archive. Without it, the machine's owner has put the Node there, and we leave it alone. */
+export const NODE_JS_CHECKSUM = `${NODE_JS_FOLDER}/sha256`;
+
 /** A file beside the launcher's unit, with the path of its folder. The property `directory` of the constructs moves that. */
 export const FOLDER_FILE = "mesos-launcher.folder";
 

@@ -43,6 +43,17 @@ export interface StepInputs extends DeployStepInputs {
     readonly files: readonly { readonly source: string; readonly destination: string }[];
     readonly after: readonly string[];
   };
+  "install-node-js": {
+    readonly access: DeclaredAccess;
+    /** By the output of `uname -m`, in the order in which they are tried. */
+    readonly downloads: Readonly<
+      Record<string, readonly { readonly url: string; readonly sha256: string }[]>
+    >;
+    /** A copy of one of them on this computer, which is uploaded instead. */
+    readonly saved?: { readonly path: string; readonly sha256: string };
+    /** Whether another stack has created the cluster. If we have set a machine up, only that stack changes its Node. */
+    readonly isGuest?: boolean;
+  };
   "upload-files": MountedUploads & { readonly verb: "upload" | "settle" };
   /** Without a repository, the masters keep the image. `task` is the construct path of the first task that uses it. */
   "deploy-image": OnMachine & {

@@ -28,7 +28,9 @@ mount_usr() {
 # Masters and simulated images need Node, and that of the host may be outside /usr. Some builds find their libraries in ../lib.
 mount_node() {
   local place=/usr/local/lib/host-node
-  if [[ $1 == /usr/bin/node ]]; then return; fi
+  # Deploys leave a Node alone that they have not installed, so they download none.
+  mkdir -p "$root/opt/cdktf-mesos-node"
+  ln --symbolic --force "$place/bin/node" "$root/opt/cdktf-mesos-node/node"
   mkdir -p "$root$place"/{bin,lib}
   : >"$root$place/bin/node"
   bind_read_only "$1" "$place/bin/node"

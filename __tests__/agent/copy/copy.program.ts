@@ -1,11 +1,13 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import type { Context, Remote } from "../../../machines/agent/copy/system/local-end";
 import { streamOf } from "../../../client/cluster/ssh/stream";
 import { loadProgram } from "../../../cli/commands/cp/index";
+import { testWith } from "../../rootfs/test-with";
+import { fromConda } from "../../support/conda";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 const { program, copyFromAgent, copyToAgents } = loadProgram();
@@ -65,6 +67,18 @@ const ODD = String.raw`cd site; long=$(printf 'n%.0s' {1..120}); mkdir $long emp
   ln -s /$long link; ln a hard; seq 100000 >large; chmod 700 large empty; touch -d @1000 a`;
 
 describe("a copy", () => {
+  testWith("micromamba", "works before a cluster's upgrade, on the Node 12 of Ubuntu 22.04", async () => {
+    const env = { PATH: `${dirname(fromConda("node-12", "nodejs=12.22", "node"))}:${process.env.PATH}` };
+    const old: Context["connect"] = (host, line) =>
+      streamOf(host, spawn("sh", ["-c", line.replace(/^sudo/, "exec")], { env }));
+    sh(ODD);
+    await push("site", "/", { connect: old });
+    await pull("/site", "back", { connect: old });
+
+    expect(state("back/site")).toBe(state("volume/data/site"));
+    expect(sh("cat back/site/inner/b")).toBe("new\n");
+  });
+
   it("keeps contents, odd names, links, modes and times in both directions", async () => {
     sh(ODD);
     await push("site", "/");

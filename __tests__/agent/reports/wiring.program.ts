@@ -20,7 +20,10 @@ import { testWith } from "../../rootfs/test-with";
 let sandbox: NodeSandbox;
 const servers: Server[] = [];
 
-beforeEach(() => (sandbox = new NodeSandbox("agent")));
+beforeEach(() => {
+  sandbox = new NodeSandbox("agent");
+  sandbox.provideNode();
+});
 afterEach(() => {
   sandbox.remove();
   for (const server of servers.splice(0)) server.close();

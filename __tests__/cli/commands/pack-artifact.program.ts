@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { sha256 } from "../../../lib/contracts/hash";
 import { Sandbox } from "../../rootfs/sandbox";
 
 const SCRIPT = join(__dirname, "../../../cli/commands/save-artifacts/bin/pack-artifact");
@@ -10,8 +11,9 @@ describe("pack-artifact", () => {
 
   beforeEach(() => {
     sandbox = new Sandbox();
-    const text = readFileSync(SCRIPT, "utf8").replace(/\/opt\/weave|\/var\/cache/g, (path) =>
-      sandbox.path(path),
+    const text = readFileSync(SCRIPT, "utf8").replace(
+      /\/opt\/|\/var\/cache/g,
+      (path) => `${sandbox.directory}${path}`,
     );
     sandbox.write("pack", text.replace("set -euo pipefail", `$&\nexec >'${sandbox.path("packed")}'`));
   });
@@ -32,6 +34,18 @@ describe("pack-artifact", () => {
 
     expect(await pack("weave")).toMatchObject({ code: 0 });
     expect(packedFiles()).toEqual(["./home/weave/weaver"]);
+  });
+
+  it("prints Node's archive only while it has its checksum", async () => {
+    sandbox.write("opt/cdktf-mesos-node/sha256", `${sha256("archive")}\n`);
+    sandbox.write("opt/cdktf-mesos-node/node.tar.gz", "archive");
+    expect([(await pack("node")).code, sandbox.read("packed")]).toEqual([0, "archive"]);
+
+    sandbox.write("opt/cdktf-mesos-node/node.tar.gz", "damaged");
+    expect(await pack("node")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("has changed since"),
+    });
   });
 
   it("refuses a Mesos whose programs have changed, but not for its settings", async () => {

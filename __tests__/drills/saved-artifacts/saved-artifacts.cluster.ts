@@ -13,22 +13,22 @@ import { requireText } from "../require-text";
 
 describeStory({
   name: "saved-artifacts",
-  title: "new machines get Mesos and Weave from a saved folder",
+  title: "new machines get Mesos, Weave and Node from a saved folder",
   machines: lab({ system: "debian-13" }),
   start,
 });
 
 type Project = SimulatedProject<Lab>;
 
-/** Prints the checksums of the files of Mesos, and of Weave's programs. */
+/** Prints the checksums of the files of Mesos, of Weave's programs, and of Node. */
 const PROGRAMS = `package=$(dpkg-query --search "$(readlink -f "$(command -v mesos-agent)")")
-{ dpkg-query --listfiles "\${package%%:*}"; find /opt/weave/{home,usr}; } | sort | while read -r file; do
+{ dpkg-query --listfiles "\${package%%:*}"; find /opt/weave/{home,usr} /opt/cdktf-mesos-node; } | sort | while read -r file; do
   if [ -f "$file" ]; then sha256sum "$file"; fi
 done`;
 
 const DEPLOY = ["deploy", "--auto-approve"];
 
-/** Saves Mesos and Weave after their sources have vanished, and sets up a host and a machine on AWS from that folder. */
+/** Saves Mesos, Weave and Node after their sources have vanished, and sets up a host and a machine on AWS from that folder. */
 async function start(place: LabPlace, { source, print }: RunOptions): Promise<Steps> {
   const hosts = await bootHosts(place.lab, { masters: 1, agents: 1 }, { together: true });
   const [first, second] = hosts as [PlainHost, PlainHost];
@@ -45,7 +45,7 @@ async function start(place: LabPlace, { source, print }: RunOptions): Promise<St
       programs = await runScript(first.machine, PROGRAMS);
       fs.rmSync(place.standIns.artifacts, { recursive: true });
     },
-    "save-artifacts copies both programs": async () => print(await run(project, ["save-artifacts"])),
+    "save-artifacts copies all three": async () => print(await run(project, ["save-artifacts"])),
     "the folder changes nothing in the live cluster": async () => {
       changeContext(project, { artifactFolder: "artifacts" });
       requireText("the deploy", await run(project, DEPLOY), /no changes/i);

@@ -91,6 +91,7 @@ describe("HostCluster", () => {
       "Master1/Node",
       "Master1/Firewall",
       "Join/Master1",
+      "Join/NodeJs/Update",
       "Join/Ready",
       "Routers/Check-Master1",
       "Routers/Master1",

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, symlinkSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import * as http from "node:http";
 import { programText } from "../../../lib/machine/programs";
 import { CloudflareApi } from "./cloudflare-api";
@@ -43,7 +43,7 @@ class Master extends RouterMachine {
     this.write("etc/cdktf-mesos/router/dns", lines.join(""));
     this.write("etc/cdktf-mesos/router/link", "");
     this.write(`${ROOT}/lib/certificates.js`, programText("certificates"));
-    symlinkSync(process.execPath, this.path(ROOT, "bin/node"));
+    this.provideNode();
     this.command("lego", 'PATH=${PATH#*:*:} exec lego "$@"');
   }
 

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, readdirSync, readlinkSync } from "node:fs";
+import { cpSync, readdirSync } from "node:fs";
 import { Sandbox, shipped } from "../sandbox";
 
 const ROOT = "opt/cdktf-mesos/router";
@@ -31,12 +31,10 @@ describe("set-up-router on an agent that has another version of the router", () 
   });
   afterEach(() => box.remove());
 
-  it("installs Node, replaces the follower and its files, and leaves HAProxy running", async () => {
-    box.write("upload/node-js.sh", "find_node() { false; }; install_node() { echo /usr/bin/nodejs; }");
+  it("replaces the follower and its files, and leaves HAProxy running", async () => {
     execFileSync("mkfifo", [box.path("run/mesos-router/private/log")]);
 
     expect(await install()).toMatchObject({ code: 0, stderr: "" });
-    expect(readlinkSync(box.path(ROOT, "bin/node"))).toBe("/usr/bin/nodejs");
     expect(installed()).toContain("lib/agent.js");
     expect(installed().filter((file) => EARLIER.includes(file))).toEqual(["lib/copies.lua"]);
     expect(box.read("steps").match(/.*(?:stop|start).*/g)).toEqual([
@@ -48,7 +46,6 @@ describe("set-up-router on an agent that has another version of the router", () 
     ["{}", ["try-restart mesos-router.service"]],
     ['{ "requestLog": false }', []],
   ])("restarts a HAProxy without the pipe only if the settings %s have a log", async (settings, first) => {
-    box.write("upload/node-js.sh", "find_node() { echo /usr/bin/nodejs; }");
     box.write("upload/settings.json", settings);
 
     expect(await install()).toMatchObject({ code: 0, stderr: "" });
@@ -59,7 +56,6 @@ describe("set-up-router on an agent that has another version of the router", () 
   });
 
   it("writes its files to the disk although another program's draft vanishes", async () => {
-    box.write("upload/node-js.sh", "find_node() { echo /usr/bin/nodejs; }");
     box.write("etc/systemd/system/other.service.new", "");
     box.command("sync", 'rm -f ~/etc/systemd/system/*.new; stat "$@" >/dev/null && echo "$1" >~/synced');
 
@@ -74,13 +70,6 @@ describe("set-up-router on an agent that has another version of the router", () 
       code: 1,
       stderr: expect.stringContaining("nginx (process 9999999) listens on *:443"),
     });
-    expect([installed(), box.calls("systemctl")]).toEqual([EARLIER, []]);
-  });
-
-  it("changes nothing if it cannot get Node", async () => {
-    box.write("upload/node-js.sh", "find_node() { false; }; install_node() { false; }");
-
-    expect(await install()).toMatchObject({ code: 1 });
     expect([installed(), box.calls("systemctl")]).toEqual([EARLIER, []]);
   });
 });

@@ -52,6 +52,7 @@ describe("an image of one's own", () => {
   beforeAll(async () => {
     sandbox = new NodeSandbox("agent");
     sandbox.write("opt/cdktf-mesos/lib/registry.js", programText("registry"));
+    sandbox.provideNode();
     fs.mkdirSync(registries);
     await once(server.listen(0, "127.0.0.1"), "listening");
   });

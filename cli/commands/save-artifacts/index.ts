@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { Command } from "commander";
-import { folderPath, WEAVE_FILE } from "../../../lib/contracts/artifact-folder";
+import { folderPath, NODE_FILE, WEAVE_FILE } from "../../../lib/contracts/artifact-folder";
+import { NODE_JS_FOLDER } from "../../../lib/contracts/file-paths";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { shownNames } from "../../../client/cluster/nodes";
@@ -14,23 +15,20 @@ const SCRIPT = join(__dirname, "bin/pack-artifact");
 
 /** A file to save, and the machines that have it. */
 interface Wanted {
-  readonly program: "Mesos" | "Weave";
+  readonly program: "Mesos" | "Weave" | "Node";
   readonly name: string;
   readonly hosts: readonly string[];
 }
 
 export const command: Command = new Command("save-artifacts")
   .description(
-    "Copy the Mesos package and Weave's image from your machines into a folder, with their checksums. " +
-      "Set artifactFolder to that folder, and new machines get both from it instead of downloading them.",
+    "Copy the Mesos package, Weave's image and Node from your machines into a folder, with their checksums. " +
+      "Set artifactFolder to that folder, and new machines get them from it instead of downloading them.",
   )
   .argument("[folder]", "where to save them", "artifacts")
   .addHelpText(
     "after",
-    clusterHelp(
-      "both are saved",
-      "both are saved, but a machine did not answer, and may have another system",
-    ),
+    clusterHelp("all are saved", "all are saved, but a machine did not answer, and may have another system"),
   )
   .action(async (folder: string) => save(await cluster(), folder));
 
@@ -39,7 +37,19 @@ async function save(cluster: DeployedCluster, folder: string): Promise<void> {
   await writeFolder(folderPath(folder), async (store) => {
     for (const [system, hosts] of systems)
       await copy(cluster, { program: "Mesos", name: `mesos-${system}.deb`, hosts }, store);
-    await copy(cluster, { program: "Weave", name: WEAVE_FILE, hosts: [...systems.values()].flat() }, store);
+    const hosts = [...systems.values()].flat();
+    await copy(cluster, { program: "Weave", name: WEAVE_FILE, hosts }, store);
+    const withNode = (await onEach(cluster, hosts, `ls ${NODE_JS_FOLDER}/${NODE_FILE}`)).filter(
+      ({ status }) => status === 0,
+    );
+    if (withNode.length === 0)
+      warn("no machine has Node's archive, so new ones will download it; deploy, and save again");
+    else
+      await copy(
+        cluster,
+        { program: "Node", name: NODE_FILE, hosts: withNode.map(({ host }) => host) },
+        store,
+      );
   });
   print(`Saved to ${folder}. Keep that folder with your backups.`);
   print(

@@ -167,6 +167,7 @@ function scriptRole(block: Block): Role | undefined {
 /** @param path below the cluster */
 function partRole(path: string, hasHosts: boolean): Role | undefined {
   if (path === "Join/Ready") return { kind: "cluster", name: "cluster", create: "waiting for all machines" };
+  if (path === "Join/NodeJs/Update") return { kind: "cluster", name: "cluster", create: "installing Node" };
   if (path === "Claim" || path === "SamePrivateKey")
     return { kind: "cluster", name: "cluster", create: "checking the masters" };
   if (path === "Launcher/AgentCheck")

@@ -13,6 +13,7 @@ import { checkRelease, recordRelease } from "./deploy/release";
 import { releaseVolume } from "./deploy/release-volume";
 import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
+import { installNodeJs } from "./install-node-js";
 import { leaveMajority, returnToMajority } from "./keep-majority";
 import { markCopy } from "./mark-copy";
 import { onNode } from "./on-node";
@@ -46,6 +47,7 @@ const STEPS: {
   "keep-secret": keepSecret,
   "mark-copy": markCopy,
   "on-node": onNode,
+  "install-node-js": installNodeJs,
   "upload-files": uploadFiles,
   "deploy-image": deployImage,
   "try-builds": tryBuilds,

@@ -1,6 +1,7 @@
 /** Let's Encrypt issues 5 certificates a week for a name. So those of a master that goes are saved on this computer. They contain no key. */
 import * as os from "node:os";
 import * as path from "node:path";
+import { NODE_JS } from "../../../lib/contracts/file-paths";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
@@ -33,7 +34,7 @@ export async function restoreCertificates({
   const input = textOrEmpty(fileOf(cluster));
   if (input === "") return;
   const machine = await connectOne(access);
-  const outcome = await machine.run(`sudo ${root}/bin/node ${root}/lib/certificates.js restore`, {
+  const outcome = await machine.run(`sudo ${NODE_JS} ${root}/lib/certificates.js restore`, {
     input,
     onLine: progress,
   });

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { NODE_JS } from "../../../lib/contracts/file-paths";
 import { programText } from "../../../lib/machine/programs";
 import type { Task } from "../../../simulation/mesos/cluster-state";
 import { WEAVE_SECRET } from "../../kernel-agent/loopback-feed";
@@ -36,7 +37,7 @@ export class MeasuredAgent extends MachineFolder {
     installRouter(this);
     copy(this.path(`${ROUTER}/systemd`), "etc/systemd/system");
     // A copy, so that the agent shares its pages with no other process of this computer.
-    copy(process.execPath, `${ROUTER}/bin/node`);
+    copy(process.execPath, NODE_JS);
     for (const root of ["opt/cdktf-mesos", ROUTER]) this.write(`${root}/lib/agent.js`, programText("agent"));
     const lines = Object.entries(SETTINGS).map(([name, value]) => `${name}="${value}"\n`);
     this.write("etc/cdktf-mesos/node.env", lines.join(""));
@@ -50,7 +51,7 @@ export class MeasuredAgent extends MachineFolder {
   }
 
   start(tasks: readonly Task[]): void {
-    const PATH = `${join(__dirname, "bin")}:/${ROUTER}/bin:${process.env.PATH}`;
+    const PATH = `${join(__dirname, "bin")}:${process.env.PATH}`;
     const env = { ...SETTINGS, PATH, LOG: this.path("log"), CREDENTIALS_DIRECTORY: "/etc/cdktf-mesos" };
     execFileSync("become-agent", [this.folder, this.group, ...tasks.map(({ container }) => container)], {
       env,

@@ -207,7 +207,7 @@ const OTHERS = {
   },
   artifacts: { kind: SOURCES, description: "Sources from which machines download their programs" },
   artifactMirror: { kind: TEXT, description: "Mirror for these downloads" },
-  artifactFolder: { kind: TEXT, description: "Folder with Mesos and Weave, from save-artifacts" },
+  artifactFolder: { kind: TEXT, description: "Folder with Mesos, Weave and Node, from save-artifacts" },
   state: { kind: S3_STATE, description: "Keeps Terraform's states in S3" },
 } satisfies Record<string, ContextKey<unknown>>;
 

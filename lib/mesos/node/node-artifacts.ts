@@ -6,7 +6,7 @@ import { checkedProps } from "../../private/checked-props";
 import type { ArtifactName, ArtifactRoute, ArtifactRoutes } from "../../contracts/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
 import type { ArtifactSource } from "../../machine/artifact-source";
-import { ARTIFACTS, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
+import { ARTIFACTS } from "../../machine/artifacts";
 import type { MachineFile } from "../../machine/cloud-config";
 import { invalid } from "../../private/value-checks";
 
@@ -35,7 +35,8 @@ export interface NodeArtifacts {
    */
   readonly zooKeeper?: ArtifactSource[];
   /**
-   * Node, on which our programs run: a download of a `.tar.gz` of Node 26 for linux-x64, with its `sha256`.
+   * Node, on which our programs run: a download of a `.tar.gz` of Node 26 for linux-x64, with its `sha256`. A deploy
+   * installs another one on live machines too, and restarts no task.
    *
    * @default - the official build of 26.15.1 from nodejs.org
    */
@@ -85,13 +86,6 @@ export function artifactsFile(
   return { path: "/etc/cdktf-mesos/artifacts.json", mode: "0644", content: `${JSON.stringify(routes)}\n` };
 }
 
-/** The downloads of Node as arguments of `install-launcher`. A checked mirror has no character that needs quotes. */
-export function nodeJsArguments(mirror: string | undefined): string[] {
-  return Object.entries(NODE_JS_DOWNLOADS).map(
-    ([architecture, { sha256, url }]) => `${architecture} ${sha256} ${mirrored(url, mirror)}`,
-  );
-}
-
 /** Leaves out sources that only HTTPS vouches for if the mirror uses plain HTTP. */
 function defaultRoutes(name: ArtifactName, mirror: string | undefined): ArtifactRoute[] {
   return ARTIFACTS[name].routes
@@ -130,7 +124,8 @@ function throughMirror(route: ArtifactRoute, mirror: string | undefined): Artifa
     : route;
 }
 
-function mirrored(url: string, mirror: string | undefined): string {
+/** The URL of a file on the mirror, if there is one. */
+export function mirrored(url: string, mirror: string | undefined): string {
   return mirror === undefined ? url : url.replace(/^https?:\/\//, `${mirror.replace(/\/$/, "")}/`);
 }
 

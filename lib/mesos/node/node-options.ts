@@ -23,12 +23,12 @@ export interface NodeOptions {
   readonly artifactMirror?: string;
   /**
    * Folder that `cdktf-mesos save-artifacts` has written, relative to the project. A deploy uploads Mesos and Weave from it to each new
-   * machine, which then uses no other source for them. Live machines do not change.
+   * machine, which then uses no other source for them. It also uploads Node, if the folder has the pinned one. Live machines do not change.
    *
    * A deploy is refused if a file in it is missing or differs from its checksum. Agents that AWS scales get no upload: give the cluster an
    * image from `cdktf-mesos image`, which uses the folder too.
    *
-   * @default - none: machines download both
+   * @default - none: machines download all three
    */
   readonly artifactFolder?: string;
   /**

@@ -38,7 +38,7 @@ export interface SharedStep {
 }
 
 /** A step on a machine. */
-export type NodeStep = FileProvisioner | RemoteExecProvisioner | SharedStep;
+export type NodeStep = FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner | SharedStep;
 
 /** Commands that create a folder below `UPLOADS`, in place of an earlier upload. */
 export function emptyFolder(folder: string): string[] {
@@ -132,7 +132,10 @@ export function onNode(
   return [
     // It records them if none are known.
     localStep(scope, "check-host-keys", { access: stepAccess(access, [machine]) }),
-    ...steps.map((step) => (step.type === "shared" ? shared(step) : { ...step, connection })),
+    ...steps.map((step) => {
+      if (step.type === "shared") return shared(step);
+      return step.type === "local-exec" ? step : { ...step, connection };
+    }),
   ];
 }
 

@@ -409,7 +409,7 @@ describe("mesos-agent", () => {
   it("runs an image of one's own as Docker does, with our programs", async () => {
     await agent.shell(`
       cp --recursive ${path.join(__dirname, "../../../../lib/machine/rootfs/agent/opt/cdktf-mesos")} /opt/
-      cp ${path.join(__dirname, "../../../../lib/machine/rootfs/common/opt/cdktf-mesos/lib/programs.sh")} /opt/cdktf-mesos/lib/
+      mkdir /opt/cdktf-mesos-node && ln -s "$(command -v node)" /opt/cdktf-mesos-node/node
       mkdir /run/programs && cd /run/programs
       ln -s /usr/libexec/mesos-stand-in/bin real
       ln -s real/* . && ln -sf /opt/cdktf-mesos/images/bin/mesos-containerizer .`);

@@ -10,7 +10,6 @@ import { resolvedOnce } from "../../../private/resolved-once";
 import { secretsHash } from "../../../private/secrets-hash";
 import { TerraformData } from "../../../private/terraform-data";
 import type { Join } from "../../cluster/common/join";
-import { nodeJsArguments } from "../../node/node-artifacts";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
@@ -40,8 +39,6 @@ export interface RoutersProps extends ClusterBasics {
    * @default false
    */
   readonly hasPlainImage?: boolean;
-  /** The `artifactMirror` of the cluster, for machines that must download Node. */
-  readonly mirror?: string;
   /** Addresses at which hosts of your own reach each agent, to share an address. */
   readonly peers?: readonly string[];
   /** Gives the resources of Mesos by which agents without a router are known: those of groups that AWS scales. */
@@ -252,16 +249,12 @@ export class Routers extends Construct {
         }),
     });
     const programs = this.asset("Programs", join(bundledLibrary(), "machine/bundles"));
-    const libraries = this.asset("Libraries", join(__dirname, "../../launcher/lib"));
-    const files = [
-      { source: programs.path, destination: UPLOAD },
-      { source: `${libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
-    ];
+    const files = [{ source: programs.path, destination: UPLOAD }];
     const steps: NodeStep[] = [
       uploadDirectory(this.asset("Files", SCRIPTS).path, UPLOAD, { files }),
       { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
-      { type: "remote-exec", inline: [setUp("install", ...nodeJsArguments(this.props.mirror))] },
+      { type: "remote-exec", inline: [setUp("install")] },
     ];
     const access = stepAccess(ssh, [machine]);
     const restore = localStep(this, "restore-certificates", { access, root: ROOT, cluster: clusterName });

@@ -30,6 +30,7 @@ import {
   validateOpenPort,
   validateRuleId,
 } from "../../access/firewall/firewall";
+import { savedArtifacts } from "../common/artifact-upload";
 import { Join } from "../common/join";
 import { zooKeeperUrl } from "../common/master-addresses";
 import { Nodes } from "./nodes";
@@ -367,14 +368,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
     return childOf(this, "Outbound", (id) => new Outbound(this, id, props));
   }
 
-  #createRouters({ router, image, artifactMirror }: MesosClusterProps, plan: ClusterPlan): Routers {
+  #createRouters({ router, image }: MesosClusterProps, plan: ClusterPlan): Routers {
     const routers = new Routers(this, "Routers", {
       ...plan,
       options: router,
       masters: this.masters,
       join: this.#join,
       isOnAws: true,
-      mirror: artifactMirror,
       hasPlainImage: image?._isKnown ?? true,
       scaledGroups: () =>
         this.#groups.flatMap(({ group, maxCount }) =>
@@ -408,6 +408,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       privateKey,
       // Unlike on hosts of your own, Mesos does not use Weave's encrypted network.
       options: { ...options, tls: options.tls ?? true },
+      saved: savedArtifacts(this, options.artifactFolder, privateKey),
       oldest: checks[0],
       reach: [...checks, ...this._nodes.masters.reach],
     });

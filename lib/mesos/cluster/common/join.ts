@@ -11,6 +11,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { changedSecret } from "../../node/changed-secret";
 import { fetchedSecret, generatedSecret } from "./generated-secret";
 import { nodeArchive } from "../../node/node-files";
+import { installNodeJs, nodeJsDownloads, type NodeJsSources } from "../../node/node-js";
 import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/node-roles";
 import { hadNoKey, keyText } from "../../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../../node/node-secrets";
@@ -18,7 +19,7 @@ import type { NodeOptions } from "../../node/node-options";
 import { type NodeStep, onNode, remote, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { archiveAsset } from "../../workloads/task-definitions/files-asset";
-import { bootWithArtifacts, type SavedArtifact, savedArtifacts } from "./artifact-upload";
+import { bootWithArtifacts, type SavedArtifact } from "./artifact-upload";
 import { rebootPlanCommand } from "./reboot-hours";
 import { loginsHash } from "./registry-auth";
 import { validateWholeNumber } from "../../../private/value-checks";
@@ -61,8 +62,10 @@ export interface JoinProps {
   readonly mastersKeepSecret?: boolean;
   readonly options: Pick<
     NodeOptions,
-    "artifactFolder" | "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls"
+    "artifacts" | "artifactMirror" | "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls"
   >;
+  /** The files of `artifactFolder`. Machines on AWS wait for them, and hosts of your own have got them with their setup. */
+  readonly saved: readonly SavedArtifact[];
   readonly startTimeoutSec: number;
   /** Hours in which the first master has machines reboot for updates; without them, none does. */
   readonly rebootHours?: string;
@@ -114,8 +117,7 @@ export class Join extends Construct {
   public readonly keyChecksum?: string;
   /** The results of `handed`, which machines with the same roles share. */
   private readonly secrets: Record<string, string> = {};
-  /** Files that machines on AWS wait for. Hosts of your own have got them with their setup. */
-  private readonly saved: SavedArtifact[];
+  private readonly nodeJs: NodeJsSources;
 
   constructor(
     scope: Construct,
@@ -138,7 +140,12 @@ export class Join extends Construct {
     this.secret = clusterSecret({ ...source, changed, fetched, generated });
     if (options.clusterSecret === undefined)
       this.keyChecksum = keyChecksum(record, clusterSecret({ clusterName, keyText: ofKey, fetched }));
-    this.saved = props.machines.length === 0 ? [] : savedArtifacts(scope, options.artifactFolder, privateKey);
+    const downloads = nodeJsDownloads(scope, options.artifacts, options.artifactMirror);
+    const savedNode = props.saved.find((file) => downloads.some(({ sha256 }) => sha256 === file.sha256));
+    this.nodeJs = {
+      downloads: { x86_64: downloads },
+      saved: savedNode && { path: terraformLiteral(savedNode.path), sha256: savedNode.sha256 },
+    };
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
       for (const [index, master] of joined.entries()) {
@@ -150,7 +157,7 @@ export class Join extends Construct {
     // parallel operations, and the masters would never join.
     this.masters = joined;
     this.join("agent", agents, [...reach, ...joined]);
-    this.ready = this.awaitCluster();
+    this.ready = this.awaitCluster(this.updateNodeJs(downloads.map(({ sha256 }) => sha256)));
   }
 
   /** Adds the agents of another group. The lists in the properties must already contain them. */
@@ -197,7 +204,7 @@ export class Join extends Construct {
     if (source !== undefined)
       return [{ type: "shared", before: boot, files: [{ source, destination: NODE_FILES }] }, secrets];
     return [
-      ...bootWithArtifacts(this.saved, remote(...boot)),
+      ...bootWithArtifacts(this.props.saved, remote(...boot)),
       secrets,
       { type: "file", source: this.files(roles), destination: NODE_FILES },
     ];
@@ -220,6 +227,8 @@ export class Join extends Construct {
         dependsOn: [...after],
         provisioners: onNode(this, ssh, machine, [
           ...this.uploads(roles),
+          // A live machine joins again for new secrets, and its new files may be the first that need our Node.
+          installNodeJs(this, ssh, () => [machine], this.nodeJs),
           remote(
             [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
             `sudo ${BIN}/join-node "$HOME/${JOIN_ENV}"`,
@@ -251,11 +260,21 @@ export class Join extends Construct {
     };
   }
 
+  /** Creates the resource that gives all machines another Node when its checksum changes. */
+  private updateNodeJs(checksums: readonly string[]): NullResource {
+    const update = new NullResource(new Construct(this, "NodeJs"), "Update", {
+      triggers: { sha256: [...new Set(checksums)].join(" ") },
+      provisioners: [installNodeJs(this, this.props.ssh, () => [...this.joined.keys()], this.nodeJs)],
+    });
+    this.waitForJoins(update);
+    return update;
+  }
+
   /**
    * Creates the resource that gives the first master the plan for reboots, and waits for the cluster. Groups of agents may still be added,
    * so it counts them when it is synthesized.
    */
-  private awaitCluster(): NullResource {
+  private awaitCluster(after: NullResource): NullResource {
     const { masters, agents, machines, ssh, startTimeoutSec, rebootHours } = this.props;
     const counts = () => `${agents.length}${this.hasMore ? "+" : ""} ${masters.length}`;
     const commands = [
@@ -271,13 +290,18 @@ export class Join extends Construct {
       ...instanceIds("agent", agents),
       ...(rebootHours !== undefined && { reboots: `${counts()} ${rebootHours}` }),
     });
-    const dependencies = () => [
-      ...[...this.joined.values()].map((one) => dependable(one)),
-      ...(ready.dependsOn ?? []),
-    ];
     ready.addOverride("triggers", Lazy.anyValue({ produce: triggers }));
-    ready.addOverride("depends_on", Lazy.anyValue({ produce: dependencies }));
+    this.waitForJoins(ready, after);
     return ready;
+  }
+
+  /** Includes the agents of groups that are added later. */
+  private waitForJoins(resource: NullResource, ...others: NullResource[]): void {
+    const produce = () => [
+      ...[...this.joined.values(), ...others].map((one) => dependable(one)),
+      ...(resource.dependsOn ?? []),
+    ];
+    resource.addOverride("depends_on", Lazy.anyValue({ produce }));
   }
 }
 

@@ -7,7 +7,7 @@ import { checkedProps, checkedTexts } from "../../../private/checked-props";
 import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import { validateCidrs } from "../../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../../access/firewall/firewall";
-import { savedArtifacts } from "../common/artifact-upload";
+import { type SavedArtifact, savedArtifacts } from "../common/artifact-upload";
 import { Join } from "../common/join";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
 import { holdAgentPlace } from "../live-cluster-rules/kept-roles";
@@ -86,7 +86,8 @@ export class HostCluster extends Construct implements IMesosCluster {
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), props.dependsOn);
     const files = this.#createSharedFiles(props);
     const guard = this.#createGuard(props);
-    const reach = this.#setUp(props, files, guard, privateKey);
+    const saved = savedArtifacts(this, props.artifactFolder, privateKey);
+    const reach = this.#setUp(props, files, guard, saved);
     const join = new Join(this, "Join", {
       ...plan,
       masters: this.masters,
@@ -97,6 +98,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       agentAddresses: plan.agents.map(({ address }) => address),
       privateKey,
       options: props,
+      saved,
       mastersKeepSecret: true,
       reach,
     });
@@ -178,7 +180,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     return new HostVolumes(this, "Volumes", { ...this.#plan, ready: this.ready, first }, holders);
   }
 
-  #createRouters({ router, artifactMirror }: HostClusterProps, join: Join): Routers {
+  #createRouters({ router }: HostClusterProps, join: Join): Routers {
     const { agents } = this.#plan;
     const routers = new Routers(this, "Routers", {
       ...this.#plan,
@@ -187,7 +189,6 @@ export class HostCluster extends Construct implements IMesosCluster {
       options: router,
       isOnAws: false,
       peers: agents.map(({ address }) => address),
-      mirror: artifactMirror,
     });
     const setups = agents.map((agent) => ({ ...agent, setup: this.node.findChild(agent.id) as HostSetup }));
     // If another program has a port, no host gets a router, and no firewall opens the way to that program.
@@ -258,7 +259,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     props: HostClusterProps,
     shared: SharedHostFiles,
     guard: MasterGuard,
-    privateKey: TerraformData,
+    saved: readonly SavedArtifact[],
   ): ITerraformDependable[] {
     const { masters, agents, ssh, weave, forget } = this.#plan;
     const { registryAuth, gone = [] } = props;
@@ -269,7 +270,6 @@ export class HostCluster extends Construct implements IMesosCluster {
       dependsOn.push(new TerraformData(this, "Logins", { lifecycle }));
     }
     const removalProps = { clusterName: this.clusterName, isNew: guard.isNew, ssh, forget, gone, dependsOn };
-    const saved = savedArtifacts(this, props.artifactFolder, privateKey);
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
       const roles = rolesOf(host, this.#plan);
       const { files, archive, rules } = shared.of(roles);

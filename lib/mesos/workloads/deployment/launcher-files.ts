@@ -11,7 +11,7 @@ import { Amendments } from "../task-definitions/amendments";
 import { requireFinishedReplacement } from "./finished-replacement";
 import { formatGate, requireGate } from "./format-gate";
 import { launcherFolder } from "./launcher-folder";
-import { nodeJsArguments } from "../../node/node-artifacts";
+import { guestSources, installNodeJs } from "../../node/node-js";
 import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { instanceIdOf } from "../../ssh/mesos-host";
 import { Teardown } from "./teardown";
@@ -46,19 +46,23 @@ export class LauncherFiles {
     const removal = launcher.teardown.addLauncher();
     const gate = (this.gate ??= formatGate(launcher, props.clusterName, removal));
     const steps = this.installation(asset.path);
+    // The machines of a cluster in this stack have their Node by now.
+    const node = props.machines === undefined ? guestSources(launcher, props.mirror) : undefined;
     this.resources = launcher.hosts.map((machine, index) => {
+      const first = node === undefined ? [] : [installNodeJs(launcher, launcher.ssh, () => [machine], node)];
       const resource = new NullResource(launcher, `Master${index + 1}`, {
         triggers: {
           files: asset.assetHash,
           instance_id: instanceIdOf(machine),
           master_url: terraformLiteral(props.masterUrl),
           root: launcher.root,
+          ...(node && { node: node.downloads.x86_64?.[0]?.sha256 }),
           launchers: `${launcher.hosts.length}`,
           ...(launcher.repair !== "" && { repair: terraformLiteral(launcher.repair) }),
           amendments: Lazy.stringValue({ produce: () => launcher.amendments.hash() }),
         },
         dependsOn: [removal, gate],
-        provisioners: onNode(launcher, launcher.ssh, machine, steps),
+        provisioners: onNode(launcher, launcher.ssh, machine, [...first, ...steps]),
       });
       if (index === 0) requireFinishedReplacement(resource, props.clusterName, machine.host);
       return withMetadata(resource, () => ({ amendments: launcher.amendments.entries() }));
@@ -70,7 +74,7 @@ export class LauncherFiles {
   private installation(folder: string): NodeStep[] {
     const { launcher, props } = this;
     const upload = `${UPLOADS}/launcher`;
-    const args = [launcher.root, launcher.hosts.length, ...nodeJsArguments(props.mirror)].join(" ");
+    const args = `${launcher.root} ${launcher.hosts.length}`;
     const owner = `--owner=${launcher.teardown.owner.id}/${launcher.teardown.owner.stack}`;
     const jobs = Lazy.stringValue({ produce: () => ["", ...launcher.teardown.jobs].join(" ") });
     return [

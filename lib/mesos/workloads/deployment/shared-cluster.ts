@@ -21,7 +21,7 @@ export interface SharedCluster {
   };
   /** Set for a Mesos that this library has not set up. */
   readonly isPlainMesos?: boolean;
-  /** Prefix for the URL from which a master may download Node. */
+  /** Prefix for the URL from which a machine may download Node. */
   readonly mirror?: string;
   readonly agents: AgentPool;
   /** Unknown with `MesosCluster.fromAttributes`. */

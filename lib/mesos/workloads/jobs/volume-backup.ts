@@ -87,7 +87,7 @@ export class VolumeBackup extends Construct {
     const jobName = props.jobName ?? `backup-${volume.volumeName}`;
     const own = withOwnNames(this, { ...shared, cluster: cluster as IMesosCluster, jobName });
     this.jobName = own.jobName;
-    const backups = agent.allowBackups(volume);
+    const backups = agent.allowBackups(volume, Launcher.of(own.cluster).shared.mirror);
     const job = jobSpec(this, {
       ...own,
       image: "none",

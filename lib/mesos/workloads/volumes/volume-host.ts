@@ -5,6 +5,7 @@ import { Construct } from "constructs";
 import { BACKUP_RESOURCE } from "../../../contracts/backup-job";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
+import { guestSources, installNodeJs } from "../../node/node-js";
 import { onNode, remote, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
@@ -104,8 +105,12 @@ export class VolumeHost extends Construct {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
-  /** Prepares the agent of a volume to run the jobs of scheduled backups, once `offered` exists. */
-  public allowBackups({ _place: { host } }: HeldVolume): BackupAgent {
+  /**
+   * Prepares the agent of a volume to run the jobs of scheduled backups, once `offered` exists.
+   *
+   * @param mirror the cluster's `artifactMirror`
+   */
+  public allowBackups({ _place: { host } }: HeldVolume, mirror?: string): BackupAgent {
     if (this.backups !== undefined) return this.backups;
     const { machine, ssh } = this.props;
     const scope = this.node.scope as Construct;
@@ -122,6 +127,8 @@ export class VolumeHost extends Construct {
       },
       dependsOn: [this.scripts],
       provisioners: onNode(this, ssh, machine, [
+        // The cluster may be in another project, which is not upgraded yet.
+        installNodeJs(this, ssh, () => [machine], guestSources(this, mirror)),
         uploadDirectory(files.path, upload, {
           files: [
             { source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` },

@@ -22,7 +22,7 @@ interface Installation {
   readonly commands: Commands;
 }
 
-/** Runs from the uploaded folder, and installs that in another one. The script of the same name there finds Node first. */
+/** Runs from the uploaded folder, and installs that in another one. The script of the same name there starts it. */
 export function installLauncher(all: () => Commands): Command {
   return {
     usage: "DIRECTORY LAUNCHERS NODE",

@@ -1,3 +1,4 @@
+import { NODE_ENV_PATH, NODE_JS_CHECKSUM, NODE_JS_FOLDER } from "../../../../lib/contracts/file-paths";
 import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
@@ -63,6 +64,8 @@ async function remove(context: Context): Promise<void> {
   await removeImageStore(context);
   await unlinkAssets(context);
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
+  // On a machine that we have set up, other programs need Node too.
+  if (files.exists(NODE_JS_CHECKSUM) && !files.exists(NODE_ENV_PATH)) files.remove(NODE_JS_FOLDER);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));
   await context.processes.run("rmdir", ["--ignore-fail-on-non-empty", parent]);
   context.log(`removed ${paths.root}`, "routine");

@@ -7,10 +7,7 @@ MASTER_OPTIONS=(--config /etc/cdktf-mesos/secrets/curl --noproxy '*')
 
 # See machines/agent/registry/main.ts: registry_client STEP URL [URL_ON_MASTER]
 registry_client() {
-  local lib=${BASH_SOURCE[0]%/*} node=/run/cdktf-mesos-programs/node
-  # shellcheck source=/dev/null # of all nodes
-  [[ -x $node ]] || node=$(source "$lib/programs.sh" && find_node) || node=node
-  JOIN_SECRET=${JOIN_SECRET:-} "$node" --v8-pool-size=1 "$lib/registry.js" "$@" </dev/null
+  JOIN_SECRET=${JOIN_SECRET:-} /opt/cdktf-mesos-node/node --v8-pool-size=1 "${BASH_SOURCE[0]%/*}/registry.js" "$@" </dev/null
 }
 
 # Ends the script. Launchers keep only the first line of a message.

@@ -8,8 +8,6 @@ if [[ ! -e /lib/systemd/system/systemd-resolved.service && ! (-e /usr/sbin/resol
   ROLE_PACKAGES+=(systemd-resolved)
 fi
 if [[ ! -e /usr/sbin/dnsmasq ]]; then ROLE_PACKAGES+=(dnsmasq-base); fi
-# The error for a machine that cannot get Node. A role without it boots anyway.
-ROLE_NO_NODE="an agent needs Node 12.22 or newer, outside of home folders and snaps; put one at /usr/local/bin/node"
 ROLE_PROGRAMS+=(mesos-agent)
 ROLE_UNITS+=(mesos-network mesos-dns mesos-agent mesos-logs mesos-metrics)
 ROLE_OPTIONS+=(REGISTRY_AUTH_JSON)

@@ -5,17 +5,22 @@ artifact_reason=
 # Packages of the distribution that came with the prerequisites.
 artifact_packages=()
 # Where a deploy uploads the files of 'artifactFolder', and checks them. They replace all other routes to Mesos and Weave, and
-# to Node if it is among them.
+# to Node if they have the pinned one.
 : "${NODE_SAVED:=$NODE_STATE/saved}"
 
 artifact_is_saved() {
-  [[ -d $NODE_SAVED && $1 != zooKeeper && ($1 != node || -e $NODE_SAVED/node.tar.gz) ]]
+  [[ -d $NODE_SAVED && $1 != zooKeeper && ($1 != node || -e $NODE_SAVED/node.tar.gz) ]] \
+    && { [[ $1 != node ]] || artifact_is_pinned "$(sha256sum <"$NODE_SAVED/node.tar.gz")"; }
+}
+
+artifact_is_pinned() { # SHA256
+  grep -qF "\"${1:0:64}\"" "$NODE_ETC/artifacts.json"
 }
 
 # Installs an artifact by the first of its routes that works, and notes which one that was.
 artifact_install() {
   local name=$1 failures='' note=$NODE_STATE/artifacts/$1
-  if [[ -s $note ]] && artifact_is_there "$name"; then return; fi
+  if [[ -s $note || $name == node ]] && artifact_is_there "$name"; then return; fi
   wait_until 90 artifact_try_routes "$name" || node_die "'artifacts.$name' must name a way that works, got${failures:- none}"
 }
 
@@ -82,7 +87,7 @@ artifact_is_there() {
     zooKeeper) [[ -x /usr/share/zookeeper/bin/zkServer.sh ]] ;;
     mesos) command -v "${ROLE_PROGRAMS[@]}" ;;
     weaveImages) [[ -x /opt/weave/home/weave/weaver ]] ;;
-    node) [[ -x /opt/cdktf-mesos-node/node ]] ;;
+    node) artifact_has_node ;;
   esac >/dev/null 2>&1
 }
 
@@ -94,12 +99,22 @@ artifact_from_folder() {
   esac
 }
 
-# Takes the program alone from an archive of Node, and notes the archive's checksum.
-artifact_unpack_node() {
+# An image may have another one. That of a live machine is changed by deploys, and one without a checksum is its owner's.
+artifact_has_node() {
   local folder=/opt/cdktf-mesos-node
+  [[ -x $folder/node ]] && { [[ -e $NODE_SECRETS/joined || ! -e $folder/sha256 ]] || artifact_is_pinned "$(<"$folder/sha256")"; }
+}
+
+# Takes the program from an archive of Node, if it runs here. The archive stays for save-artifacts.
+artifact_unpack_node() {
+  local folder=/opt/cdktf-mesos-node words
   mkdir -p "$folder"
-  tar --extract --to-stdout --wildcards --file "$1" '*/bin/node' >"$folder/new" || return
-  chmod 0755 "$folder/new" && mv "$folder/new" "$folder/node" && sha256sum <"$1" | cut -c -64 >"$folder/sha256"
+  words=$(exec 2>&1 && tar --extract --to-stdout --wildcards --file "$1" '*/bin/node' >"$folder/new" && chmod 0755 "$folder/new" \
+    && "$folder/new" --version) && [[ $words =~ ^v(2[6-9]|[3-9].)\. ]] && cp "$1" "$folder/node.tar.gz" && : >"$folder/sha256" \
+    && sync "$folder"/* && mv "$folder/new" "$folder/node" && sha256sum <"$1" | cut -c -64 >"$folder/sha256" && return
+  rm -f "$folder/new"
+  artifact_reason="it must have Node 26 or newer for this machine, and fit on its disk, got ${words%%$'\n'*}"
+  return 1
 }
 
 # Without a package from the same system, one from another system may fit.

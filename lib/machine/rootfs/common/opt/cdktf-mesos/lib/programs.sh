@@ -17,18 +17,7 @@ check_program() {
 check_programs() {
   local program
   for program in "${ROLE_PROGRAMS[@]}"; do check_program "$program"; done
-  [[ -z ${ROLE_NO_NODE:-} ]] || find_node >/dev/null || node_die "$ROLE_NO_NODE"
 }
 
-# Prints the first Node that our units can run. They may not enter home folders or start a snap.
-find_node() {
-  local node
-  while read -r node; do
-    [[ ! $(readlink -f "$node") =~ ^/(home|root)/|/snap ]] || continue
-    if [[ $("$node" --version 2>&1 </dev/null) =~ ^v([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2] >= 12022)); then
-      echo "$node"
-      return
-    fi
-  done < <(type -ap node)
-  return 1
-}
+# Backups and uploads call this if a project of 0.6.0 has deployed them to a shared cluster.
+find_node() { echo /opt/cdktf-mesos-node/node; }

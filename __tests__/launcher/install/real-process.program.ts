@@ -1,14 +1,12 @@
 import { requestCommand } from "../../support/request-command";
-import { cpSync, existsSync, mkdirSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
+import { NODE_JS } from "../../../lib/contracts/file-paths";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
-import { testWith } from "../../rootfs/test-with";
-import { fromConda } from "../../support/conda";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 
 const TASK = "web-1-20260101000000";
@@ -91,45 +89,38 @@ describe("the launcher on the oldest Node that it supports", () => {
     leader.server.close();
   });
 
-  testWith(
-    "micromamba",
-    "is installed, starts a task, takes its framework over, reports it, and is removed",
-    async () => {
-      const node = fromConda("node-12", "nodejs=12.22", "node");
-      // A copy, because the installation refuses a Node in a home directory.
-      cpSync(node, sandbox.path("node/bin/node"));
-      symlinkSync(join(node, "../../lib"), sandbox.path("node/lib"));
-      symlinkSync(sandbox.path("node/bin/node"), sandbox.path("bin/node"));
-      const root = sandbox.path("opt/launcher");
-      const run = (script: string, ...args: string[]) =>
-        sandbox.run(script, args, { CDKTF_MESOS_SYSTEM_FOLDER: sandbox.directory });
-      sandbox.write(`opt/launcher/tasks/${TASK}.json`, JSON.stringify(definitionOf(TASK)));
-      sandbox.write("opt/launcher/tasks/web-1.wanted", `${TASK} h1 20260101000000\n`);
+  it("is installed, starts a task, takes its framework over, reports it, and is removed", async () => {
+    sandbox.provideNode();
+    sandbox.relocate("upload/bin/install-launcher", NODE_JS);
+    const root = sandbox.path("opt/launcher");
+    const run = (script: string, ...args: string[]) =>
+      sandbox.run(script, args, { CDKTF_MESOS_SYSTEM_FOLDER: sandbox.directory });
+    sandbox.write(`opt/launcher/tasks/${TASK}.json`, JSON.stringify(definitionOf(TASK)));
+    sandbox.write("opt/launcher/tasks/web-1.wanted", `${TASK} h1 20260101000000\n`);
 
-      expect(await run(sandbox.path("upload/bin/install-launcher"), root, "1")).toMatchObject({
-        code: 0,
-        stdout: "",
+    expect(await run(sandbox.path("upload/bin/install-launcher"), root, "1")).toMatchObject({
+      code: 0,
+      stdout: "",
+    });
+    expect(sandbox.read("opt/launcher/bin/status")).toContain(`exec ${sandbox.path(NODE_JS)} `);
+    await eventually(() => leader.calls.includes("ACKNOWLEDGE")).catch((cause: unknown) => {
+      throw new Error(`the leader got ${leader.calls.join()}; the log is:\n${sandbox.read("journal")}`, {
+        cause,
       });
-      expect(sandbox.read("opt/launcher/bin/status")).toContain(`exec ${sandbox.path("bin/node")} `);
-      await eventually(() => leader.calls.includes("ACKNOWLEDGE")).catch((cause: unknown) => {
-        throw new Error(`the leader got ${leader.calls.join()}; the log is:\n${sandbox.read("journal")}`, {
-          cause,
-        });
-      });
+    });
 
-      const status = await run(`${root}/bin/status`);
-      expect(JSON.parse(status.stdout)).toMatchObject([{ task: TASK, mesos: [{ well: true }] }]);
-      const uninstall = requestCommand(
-        "uninstall-launcher",
-        { owner: { id: "1", stack: "shop" }, declared: ["web"] },
-        root,
-      );
-      expect(await run(sandbox.write("uninstall", uninstall, 0o755))).toMatchObject({
-        code: 0,
-      });
-      expect([leader.frameworks, existsSync(root)]).toEqual([[], false]);
-      expect(sandbox.calls("mesos-execute")).toHaveLength(1);
-      expect(sandbox.read("journal")).not.toMatch(/Error|Warning/);
-    },
-  );
+    const status = await run(`${root}/bin/status`);
+    expect(JSON.parse(status.stdout)).toMatchObject([{ task: TASK, mesos: [{ well: true }] }]);
+    const uninstall = requestCommand(
+      "uninstall-launcher",
+      { owner: { id: "1", stack: "shop" }, declared: ["web"] },
+      root,
+    );
+    expect(await run(sandbox.write("uninstall", uninstall, 0o755))).toMatchObject({
+      code: 0,
+    });
+    expect([leader.frameworks, existsSync(root)]).toEqual([[], false]);
+    expect(sandbox.calls("mesos-execute")).toHaveLength(1);
+    expect(sandbox.read("journal")).not.toMatch(/Error|Warning/);
+  });
 });
