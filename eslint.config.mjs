@@ -149,7 +149,6 @@ const launcherImports = (...patterns) => ({
           regex: "^(?:\\.\\./)+(?:lib/(?!contracts/)|client/|cli/|simulation/|development/)",
           message: "the launcher shares only lib/contracts with the library",
         },
-        { regex: "^node:", message: "Node 12 has no such prefix" },
         ...patterns,
       ],
     },
@@ -157,7 +156,7 @@ const launcherImports = (...patterns) => ({
 });
 
 const machineImports = [
-  { regex: "^(?!\\.|(?:crypto|path|zlib)$)", message: throughHost },
+  { regex: "^(?!\\.|node:(?:crypto|path|zlib)$)", message: throughHost },
   { regex: "/system/", allowTypeImports: true, message: throughHost },
 ];
 

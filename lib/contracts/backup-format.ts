@@ -56,7 +56,7 @@ export function hasUnknownOrder(backup: StoredBackup, now: number): boolean {
 export function newestFirst<T extends StoredBackup>(backups: readonly T[], now: number): T[] {
   const rank = (one: T): number => orderOf(one) ?? Date.parse(one.time);
   const doubt = (one: T): number => Number(hasUnknownOrder(one, now));
-  return [...backups].sort((one, other) => doubt(one) - doubt(other) || rank(other) - rank(one));
+  return backups.toSorted((one, other) => doubt(one) - doubt(other) || rank(other) - rank(one));
 }
 
 /**

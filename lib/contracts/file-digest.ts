@@ -1,5 +1,5 @@
-import { createHash } from "crypto";
-import { closeSync, openSync, readSync } from "fs";
+import { createHash } from "node:crypto";
+import { closeSync, openSync, readSync } from "node:fs";
 import { type Nature, natureOf } from "./databases";
 
 /** The result of reading a file. */
@@ -11,7 +11,7 @@ export interface FileDigest {
 
 let buffer: Buffer | undefined;
 
-/** Reads a file in constant memory. Agents run this too, with Node 12. */
+/** Reads a file in constant memory. */
 export function digestOf(file: string): FileDigest {
   buffer ??= Buffer.allocUnsafe(1 << 20);
   const [hash, descriptor] = [createHash("sha256"), openSync(file, "r")];

@@ -1,7 +1,7 @@
 /** Adds to a `.gitignore`, for the synth and for commands. */
-import { spawnSync } from "child_process";
-import * as fs from "fs";
-import { join } from "path";
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import { join } from "node:path";
 import { textOrEmpty } from "./text-file";
 
 /**
@@ -24,5 +24,5 @@ export function ignoreInGit(folder: string, patterns: readonly string[]): void {
 
 /** A path that a pattern matches. */
 function exampleOf(pattern: string): string {
-  return pattern.replace(/^\//, "").replace(/\/$/, "/*").replace(/\*/g, "terraform.stack");
+  return pattern.replace(/^\//, "").replace(/\/$/, "/*").replaceAll("*", "terraform.stack");
 }

@@ -1,4 +1,4 @@
-import { createHash } from "crypto";
+import { createHash } from "node:crypto";
 
 /** sha256 of a text, in hex. */
 export function sha256(text: string | Buffer): string {

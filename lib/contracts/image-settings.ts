@@ -1,4 +1,4 @@
-import { posix } from "path";
+import { posix } from "node:path";
 
 /**
  * The parts of an image's configuration that Mesos would drop. An agent adds them to each image that it pulls, as JSON in a variable.

@@ -1,5 +1,5 @@
-import { execFileSync } from "child_process";
-import { constants, openSync } from "fs";
+import { execFileSync } from "node:child_process";
+import { constants, openSync } from "node:fs";
 import { attempt } from "./attempt";
 
 /** Opens a named pipe, which it creates if that is missing. It is open for writing too, so it never ends and needs no other side. */

@@ -1,4 +1,4 @@
-import { scryptSync } from "crypto";
+import { scryptSync } from "node:crypto";
 
 /**
  * Six hexadecimal digits that change with the content, in all but one of 16 million cases. They may become a part of the state, because

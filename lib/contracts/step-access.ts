@@ -72,5 +72,5 @@ export function storedBastion({ bastion, bastion_port: port }: StoredLogins): De
 }
 
 function storedPath(parts: readonly string[]): string {
-  return parts.join("/").replace(/%20/g, " ");
+  return parts.join("/").replaceAll("%20", " ");
 }

@@ -9,7 +9,7 @@ export const STRAY_NAMES = [
 ];
 
 const STRAY = new RegExp(
-  `^(?:${STRAY_NAMES.join("|").replace(/\./g, "\\.").replace(/\?/g, ".").replace(/\*/g, ".*")})$`,
+  `^(?:${STRAY_NAMES.join("|").replaceAll(".", "\\.").replaceAll("?", ".").replaceAll("*", ".*")})$`,
 );
 
 /**

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "fs";
+import { existsSync, readFileSync } from "node:fs";
 import { attempt } from "./attempt";
 
 /** The text of a file that Windows may have saved with a byte-order mark, or in UTF-16. If `fatal`, other encodings throw. */

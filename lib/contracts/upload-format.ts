@@ -1,7 +1,7 @@
 /** The description of an upload that a synth writes, and that the program in `machines/agent/uploads` reads at both ends. */
 
-import { existsSync, readFileSync, realpathSync } from "fs";
-import { join, resolve } from "path";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join, resolve } from "node:path";
 
 /** The state of a path: `folder`, `link:TARGET`, `file:SIZE:SHA256`, or `program:SIZE:SHA256` for an executable file. */
 export type Content = string;

@@ -11,10 +11,6 @@ const UNITS: Readonly<Record<string, (machine: Machine) => unknown>> = {
   routes: followRoutes,
 };
 
-// Node 12 would only warn, and continue in an unknown state.
-process.on("unhandledRejection", (error) => {
-  throw error;
-});
 // The journal may be restarting.
 process.stderr.on("error", () => undefined);
 

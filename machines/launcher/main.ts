@@ -81,6 +81,4 @@ function crash(error: unknown): never {
   process.exit(1);
 }
 
-// Node 12 would only warn, and continue in an unknown state.
-process.on("unhandledRejection", crash);
 main(process.argv.slice(2)).catch(crash);

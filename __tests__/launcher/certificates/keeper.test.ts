@@ -1,3 +1,4 @@
+import { deriveKeys } from "../../../machines/runtime/router/keys";
 import { beginTry, noTries, parseTries } from "../../../machines/launcher/certificates/rules";
 import { idOf } from "../../../machines/runtime/router/encryption";
 import { NAME, SimulatedMaster, STATE } from "./simulated-master";
@@ -62,8 +63,8 @@ describe("a certificate", () => {
   it.each([
     [{ ageSec: 599 }, []],
     [{ ageSec: 600 }, [0]],
-    [{ key: "another\n" }, [0]],
-    [{ match: "does NOT match" }, [0]],
+    [{ key: deriveKeys("another secret", { behindHttps: false }).publicKey }, [0]],
+    [{ name: "another.test" }, [0]],
   ])("is taken from the agents only if it is fresh and ours: %j", async (chain, orderTimes) => {
     host.served = host.chain(chain);
     await host.keep(0);
@@ -128,6 +129,7 @@ describe("an order", () => {
   });
 
   it("is not made if it cannot be noted, which stops no other name", async () => {
+    host.authority = () => host.chain({ name: "b.test" });
     host.setShared("names", `${NAME}\nb.test\n`);
     host.files.put(TRIED, "1 here 0 it has failed\n");
     failWrites(TRIED);

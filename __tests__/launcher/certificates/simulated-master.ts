@@ -1,14 +1,14 @@
 import { Keeper, uncertified } from "../../../machines/launcher/certificates/keeper";
 import { Master } from "../../../machines/launcher/certificates/master";
-import type { RunOptions } from "../../../machines/runtime/system/ports";
 import { TestHost } from "../support/test-host";
+import { unsignedCertificate } from "./unsigned-certificate";
 
 export const NAME = "shop.test";
 export const STATE = "/var/lib/cdktf-mesos/router";
 /** The life of a simulated certificate. */
 export const LIFE_SEC = 900;
 
-/** A leading master with one name. It simulates lego, curl and openssl, for which a certificate is the text that it would print. */
+/** A leading master with one name. It simulates lego, curl and openssl. */
 export class SimulatedMaster extends TestHost {
   public readonly master: Master;
   public readonly calls: { at: number; words: string[]; environment?: object }[] = [];
@@ -33,7 +33,7 @@ export class SimulatedMaster extends TestHost {
     this.processes.run = async (program, args, options = {}) => {
       const words = program === "timeout" ? args.slice(1) : [program, ...args];
       this.calls.push({ at: this.clock.elapsed(), words, environment: options.environment });
-      return { code: 0, stdout: "", stderr: "", ...(await this.answer(words, options)) };
+      return { code: 0, stdout: "", stderr: "", ...(await this.answer(words)) };
     };
   }
 
@@ -61,17 +61,15 @@ export class SimulatedMaster extends TestHost {
     return this;
   }
 
-  public chain({ ageSec = 0, key = this.master.keys.publicKey, match = "does match" } = {}): string {
-    const date = (sec: number) => new Date((this.clock.now() - ageSec + sec) * 1000).toUTCString();
-    const text = `${key}notBefore=${date(0)}\nnotAfter=${date(LIFE_SEC)}\nHostname ${match} certificate\n`;
-    return `-----BEGIN CERTIFICATE-----\n${btoa(text)}\n-----END CERTIFICATE-----\n`;
+  public chain({ ageSec = 0, key = this.master.keys.publicKey, name = NAME } = {}): string {
+    const begin = this.clock.now() - ageSec;
+    return unsignedCertificate(name, key, begin, begin + LIFE_SEC);
   }
 
-  private async answer(words: string[], { input }: RunOptions) {
+  private async answer(words: string[]) {
     const { keys, orderFolder } = this.master;
     if (words[1] === "--help") return { stdout: this.help };
     if (words[1] === "req") return {};
-    if (words[1] === "x509") return { stdout: atob(String(input).split("\n")[1] ?? "") };
     if (words[1] === "s_client") return { stdout: `CONNECTED\n${this.served}---\n` };
     if (words[0] === "curl")
       return { stdout: this.pointsHere ? `${words.at(-1)?.split("/").pop()}.${keys.thumbprint}` : "<html>" };

@@ -74,16 +74,14 @@ class Disk {
       ...(this.simulated as Host),
       paths: pathsOf(join(this.folder, "launcher"), this.folder),
       files: { ...nodeDisk, lock: async () => () => undefined },
-      processes: {
-        ...nodeProcesses,
-        run: async (program, words) =>
-          program === "df"
-            ? { code: 0, stdout: `Avail\n ${this.freeMib}\n`, stderr: "" }
-            : nodeProcesses.run(program, words),
-      },
+      processes: nodeProcesses,
       log: (line) => (output.stderr += `${line}\n`),
     };
-    const large = { ...nodeLargeFiles(() => Readable.from([Buffer.from(input)])), download: this.download };
+    const large = {
+      ...nodeLargeFiles(() => Readable.from([Buffer.from(input)])),
+      download: this.download,
+      freeMiB: () => this.freeMib,
+    };
     const context = {
       ...host,
       launcher: withoutLauncher(host),

@@ -2,7 +2,7 @@
  * Gives each replica of a Compose service a private address that stays through its updates. So a name can list all replicas, as under
  * Docker, and a program that looks it up only once keeps working. Every agent derives the same addresses from the feed.
  */
-import { createHash } from "crypto";
+import { createHash } from "node:crypto";
 import { containerNameIn } from "../../../lib/contracts/container-format";
 import {
   ADDRESSES,
@@ -15,7 +15,6 @@ import {
 import type { Rows, Tables } from "../../runtime/feed/table";
 import { remembering } from "../../runtime/model/cached";
 import { parseTaskId } from "../../runtime/model/ids";
-import { groupBy } from "../../runtime/model/view";
 
 /** Only the addresses in use are translated, so tasks still reach other networks in this range. */
 export const REPLICA_RANGE = "10.192.0.0/10";
@@ -52,9 +51,9 @@ export function namedReplicas(
   }
   if (named.size === 0) return [];
   const taken = new Set(tasks.flatMap(({ addresses }) => addresses));
-  const tasksOf = groupBy(tasks, ({ service = "" }) => service);
+  const tasksOf = Map.groupBy(tasks, ({ service = "" }) => service);
   return [...named].sort().flatMap(([service, name]) => {
-    const byNumber = groupBy(tasksOf.get(service) ?? [], ({ id }) => `${parseTaskId(id)?.number}`);
+    const byNumber = Map.groupBy(tasksOf.get(service) ?? [], ({ id }) => `${parseTaskId(id)?.number}`);
     return [...new Set(["1", ...byNumber.keys()])].map(Number).map((number) => {
       const derived = derivedAddress(service, number);
       const address = fixed.has(service) && !taken.has(derived) ? derived : undefined;

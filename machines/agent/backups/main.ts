@@ -4,7 +4,7 @@
  * - `FOLDER RESOURCE JOB KEEP DELAY` makes a backup, as a task without an image.
  * - `check` reads the definition of a job, and tries its repository. It exits with 3 if another try would fail too.
  */
-import { readFileSync } from "fs";
+import { readFileSync } from "node:fs";
 import { BackupRun } from "./system/backup-run";
 import { check } from "./system/check";
 import { jobOf } from "./system/job";

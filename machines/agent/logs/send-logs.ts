@@ -38,7 +38,7 @@ export async function sendLogs(machine: SendingMachine, pauses: Pauses): Promise
     isLast = pauses.isStopping;
     watches.add(journal);
     const { entries, hasMore, problem } = await readJournal(machine.processes, disk.read(file)?.trim() ?? "");
-    const cursor = entries[entries.length - 1]?.cursor;
+    const cursor = entries.at(-1)?.cursor;
     if (cursor === undefined) retries.say(problem);
     else {
       // The cursor is written before the lines are sent, and renamed after that. So a full disk cannot have them sent again and again.

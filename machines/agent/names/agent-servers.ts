@@ -31,7 +31,7 @@ export class AgentServers {
       const isFirstInUse = files
         .read(`${this.folder}/servers`)
         ?.startsWith(`server=/${DOMAIN}/${RECORD_SERVERS[0]}`);
-      const servers = isFirstInUse ? [...RECORD_SERVERS].reverse() : RECORD_SERVERS;
+      const servers = isFirstInUse ? RECORD_SERVERS.toReversed() : RECORD_SERVERS;
       this.loaded = undefined;
       files.write(`${this.folder}/hosts`, hosts, 0o644);
       files.write(`${this.folder}/services`, services, 0o644);

@@ -3,7 +3,7 @@
  *
  * @see https://github.com/AVENTER-UG/mesos-dns/blob/v0.9.0/docs/docs/naming.md
  */
-import { createHash } from "crypto";
+import { createHash } from "node:crypto";
 
 /** Limits of DNS, in characters. */
 const LONGEST_LABEL = 63;

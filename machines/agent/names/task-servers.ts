@@ -1,7 +1,6 @@
 /** Writes the files of the dnsmasq that each task in an application has. */
 import type { Application, NamedTask } from "../../runtime/feed/network-tables";
 import type { Rows } from "../../runtime/feed/table";
-import { groupBy } from "../../runtime/model/view";
 import { namedReplicas } from "../addresses/replica-addresses";
 import type { Machine } from "../machine";
 import type { Fixed } from "./cluster";
@@ -53,8 +52,8 @@ export class TaskServers {
     const services = serviceHosts(tasks, fixed);
     const short = linesOf(services);
     const all = offline.length === 0 ? short : short.concat(linesOf(inTaskDomain(services)));
-    const byApplication = groupBy(tasks, ({ names }) => names?.[0] ?? "");
-    const replicasOf = groupBy(namedReplicas(applications, tasks, fixed), ({ service }) => service);
+    const byApplication = Map.groupBy(tasks, ({ names }) => names?.[0] ?? "");
+    const replicasOf = Map.groupBy(namedReplicas(applications, tasks, fixed), ({ service }) => service);
     for (const id of containers) {
       const [name = "", address = "", ...aliases] =
         this.machine.files.read(`${this.folder}/tasks/${id}`)?.match(/\S+/g) ?? [];

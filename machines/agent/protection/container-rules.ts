@@ -1,6 +1,5 @@
 import { isAnyProtected, isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
 import type { Rows } from "../../runtime/feed/table";
-import { groupBy } from "../../runtime/model/view";
 import type { Machine } from "../machine";
 import { addressesOf, type Permissions, permissionsOf } from "./permissions";
 import { rulesOf } from "./rules";
@@ -18,7 +17,7 @@ export function containerRules(
   policies: Policies,
 ): (one: Member) => ContainerRules {
   const [permissions, addresses] = [permissionsOf(members, policies), addressesOf(members, policies)];
-  const replicas = groupBy(members, ({ service }) => service);
+  const replicas = Map.groupBy(members, ({ service }) => service);
   // Replicas share their permissions, which cost much if they are many.
   const shared = new Map<string, Permissions>();
   return (one) => {

@@ -1,7 +1,6 @@
 /** Who may connect to whom. Both ends of a connection check it, so old rules at one end do not help a task that gets a used address. */
 import type { Policy } from "../../../lib/contracts/policy-format";
 import { isOnHost, type Member, type Policies } from "../../runtime/feed/network-tables";
-import { groupBy } from "../../runtime/model/view";
 
 /** One direction of the connections of a container. */
 export interface Peers {
@@ -39,7 +38,7 @@ export interface Addresses {
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
 function indexBy<T>(items: readonly T[], keyOf: (item: T) => string): (key: string) => T[] {
-  const groups = groupBy(items, keyOf);
+  const groups = Map.groupBy(items, keyOf);
   return (key) => groups.get(key) ?? [];
 }
 

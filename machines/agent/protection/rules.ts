@@ -14,7 +14,7 @@
  *
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
-import { createHash } from "crypto";
+import { createHash } from "node:crypto";
 import {
   APPLICATION_DNS,
   MESOS_AGENT_PORT,

@@ -5,8 +5,8 @@
  * - `layer` logs in, and prints three lines for its download: the URL, the header with the login, and an option of curl.
  * - `digest` prints a `TagAnswer`.
  */
-import { spawnSync } from "child_process";
-import { join, resolve } from "path";
+import { spawnSync } from "node:child_process";
+import { join, resolve } from "node:path";
 import type { Found, TagAnswer } from "../../../lib/contracts/image-manifest";
 import type { Run } from "./curl";
 import { configurationFor, currentDigest, manifestFor, type Source } from "./image";
@@ -83,7 +83,7 @@ const master: Source = {
 };
 
 /** Launchers keep only the first line of a message. */
-const reasonOf = (error: unknown): string => (error as Error).message.replace(/\n/g, " ");
+const reasonOf = (error: unknown): string => (error as Error).message.replaceAll("\n", " ");
 
 function found(): Found {
   try {

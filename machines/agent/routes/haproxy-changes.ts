@@ -16,12 +16,12 @@ const DENY_DOTS =
 /** Any text as one word of the configuration. */
 export function quoted(text: string): string {
   // The buffer replaces half a surrogate pair, which the encoding would refuse.
-  return `"${encodeURIComponent(Buffer.from(text).toString()).replace(/%/g, "\\x")}"`;
+  return `"${encodeURIComponent(Buffer.from(text).toString()).replaceAll("%", "\\x")}"`;
 }
 
 /** Quotes a text for a place where HAProxy would expand `%`. */
 function literal(text: string): string {
-  return quoted(text.replace(/%/g, "%%"));
+  return quoted(text.replaceAll("%", "%%"));
 }
 
 export function* changes(route: Route): Iterable<string> {
@@ -49,7 +49,7 @@ function* redirects({ redirects: all = [] }: Route): Iterable<string> {
 
 function* paths({ path, pathMatch, taskPath }: Route): Iterable<string> {
   if (taskPath !== undefined) {
-    const start = `(?i)^${path.replace(/\./g, "[.]")}`;
+    const start = `(?i)^${path.replaceAll(".", "[.]")}`;
     // The route was chosen by the decoded path, but the task must get the rest as it was sent.
     yield `  http-request deny deny_status 400 unless { path -m reg '${start}' }`;
     yield "  http-request set-header X-Original-URI %[pathq]";

@@ -65,7 +65,7 @@ export function* limits({ rateLimits = [] }: Route, index: number): Iterable<str
   for (const [number, { path, requests, periodSec }] of rateLimits.entries()) {
     // Applications take /LOGIN, /login/, /login;a and /login.json for /login.
     const test = path
-      ? ` if { var(txn.path) -i -m reg '^${path.replace(/\./g, "[.]")}([^a-z0-9_-]|$)' }`
+      ? ` if { var(txn.path) -i -m reg '^${path.replaceAll(".", "[.]")}([^a-z0-9_-]|$)' }`
       : "";
     yield `  http-request track-sc${number} ${COUNTED_CLIENT} table ${tableOf(index, number)}${test}`;
     const answer = `429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec}`;

@@ -1,4 +1,4 @@
-import { get, type RequestOptions } from "http";
+import { get, type RequestOptions } from "node:http";
 import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
 import type { StartFollower } from "../follower";

@@ -1,5 +1,5 @@
 /** Decides which folders of an image's `VOLUME` are kept, and where. */
-import { posix } from "path";
+import { posix } from "node:path";
 import type { ContainerStart, MountStep, VolumeMount } from "../../../lib/contracts/container-spec";
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { isKeepable, isTemporary } from "../../../lib/contracts/image-settings";

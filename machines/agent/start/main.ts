@@ -6,7 +6,7 @@
  *
  * `node start.js fill-volumes REQUEST` is the task that fills volumes.
  */
-import { readFileSync, writeFileSync } from "fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { attempt } from "../../../lib/contracts/attempt";
 import { FILL_COMMAND, type FillRequest } from "../../../lib/contracts/fill-request";
 import { MISFIT_FILE } from "../../../lib/contracts/image-settings";

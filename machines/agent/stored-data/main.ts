@@ -1,5 +1,5 @@
 /** The agent's end of the command `volumes`, which sends this program with each request. `messages.ts` describes the rest. */
-import { readFileSync } from "fs";
+import { readFileSync } from "node:fs";
 import type { Request } from "./messages";
 import { answer } from "./system/answer";
 

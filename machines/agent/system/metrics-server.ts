@@ -1,4 +1,4 @@
-import { createServer, type Server, type Socket } from "net";
+import { createServer, type Server, type Socket } from "node:net";
 
 /** Any task may connect, so these limit what one can cost. */
 const MOST_CONNECTIONS = 64;

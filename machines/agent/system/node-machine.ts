@@ -1,4 +1,4 @@
-import { watch } from "fs";
+import { watch } from "node:fs";
 import { pathsOf } from "../../runtime/model/paths";
 import { parseSettings } from "../../runtime/model/settings";
 import { durableFiles } from "../../runtime/system/durable-files";

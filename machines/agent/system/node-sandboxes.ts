@@ -1,5 +1,5 @@
-import { spawnSync } from "child_process";
-import * as fs from "fs";
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
 import { attempt } from "../../../lib/contracts/attempt";
 import { closing } from "../../runtime/system/descriptors";
 import type { Sandboxes } from "../reports/ports";

@@ -1,6 +1,6 @@
 /** Decides what an upload changes, from the files of this computer, the record of earlier uploads, and the files on the agent. */
-import { createHash } from "crypto";
-import { extname } from "path";
+import { createHash } from "node:crypto";
+import { extname } from "node:path";
 import { mainFileOf, marksDatabase } from "../../../lib/contracts/databases";
 import {
   type Content,

@@ -1,5 +1,5 @@
 /** Decides which service has which address. */
-import { createHash } from "crypto";
+import { createHash } from "node:crypto";
 import { isName } from "../../runtime/model/ids";
 
 export interface Assignment {

@@ -1,7 +1,7 @@
 /** Publishes the fixed address of each service, with the replicas behind it. */
 import { ADDRESSES, type ServiceAddress } from "../../runtime/feed/network-tables";
 import { isName } from "../../runtime/model/ids";
-import { groupBy, type Task } from "../../runtime/model/view";
+import { type Task } from "../../runtime/model/view";
 import type { Launcher, Part, Update } from "../daemon/part";
 import type { TopicWriter } from "../feed/broadcast";
 import { leavingFrameworks } from "../routes/marks";
@@ -58,8 +58,8 @@ export class AddressPublisher implements Part {
   private publish(assignments: readonly Assignment[], live: readonly Replica[]): void {
     const { host } = this.launcher;
     const leaving = new Set(live.length === 0 ? [] : [...this.writer.leaving, ...leavingFrameworks(host)]);
-    const liveOf = groupBy(live, ({ service }) => service);
-    const stoppingOf = groupBy(this.replicas.stopping, ({ service }) => service);
+    const liveOf = Map.groupBy(live, ({ service }) => service);
+    const stoppingOf = Map.groupBy(this.replicas.stopping, ({ service }) => service);
     const served = new Set<string>();
     const rows = assignments.map(({ name, address }): [string, ServiceAddress] => {
       const own = liveOf.get(name) ?? [];

@@ -20,6 +20,6 @@ export function targetsOf<One extends Task>(
 
 /** Of two tasks of one replica, the earlier is about to end. It drains from now on, and returns if its successor fails. */
 function latestOf<One extends Task>(tasks: readonly One[]): One[] {
-  const inOrder = [...tasks].sort((a, b) => a.startedAt - b.startedAt);
+  const inOrder = tasks.toSorted((a, b) => a.startedAt - b.startedAt);
   return [...new Map(inOrder.map((task) => [task.replica, task])).values()];
 }

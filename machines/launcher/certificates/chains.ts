@@ -1,4 +1,6 @@
-/** Checks chains that come from outside. It uses `openssl`, as Node 12 cannot read a certificate. */
+/** Checks chains that come from outside. */
+import { X509Certificate } from "node:crypto";
+import { attempt } from "../../../lib/contracts/attempt";
 import { type Certificate, chainOf } from "../../runtime/router/certificates";
 import type { Master } from "./master";
 import { renewalTime } from "./rules";
@@ -6,28 +8,17 @@ import { renewalTime } from "./rules";
 const PEM = /^-----BEGIN CERTIFICATE-----\n[^-]+-----END CERTIFICATE-----$/gm;
 
 /** The chain in a text, if its first certificate is for this name and our key. */
-export async function certificateIn(
-  { host, keys }: Master,
-  name: string,
-  text: string,
-): Promise<Certificate | undefined> {
+export function certificateIn({ keys }: Master, name: string, text: string): Certificate | undefined {
   const input = text
     .match(PEM)
     ?.map((one) => `${one}\n`)
     .join("");
   if (input === undefined) return undefined;
-  const args = [
-    "x509",
-    "-noout",
-    "-pubkey",
-    "-dates",
-    "-checkhost",
-    name.replace("*", "cdktf-mesos-any-name"),
-  ];
-  const { stdout } = await host.processes.run("openssl", args, { input });
-  const time = (field: RegExp): number => Date.parse(field.exec(stdout)?.[1] ?? "") / 1000;
-  const [begin, end] = [time(/^notBefore=(.*)/m), time(/^notAfter=(.*)/m)];
-  if (!(stdout.includes(keys.publicKey) && stdout.includes("does match") && begin < end)) return undefined;
+  const first = attempt(() => new X509Certificate(input));
+  if (first?.checkHost(name.replace("*", "cdktf-mesos-any-name")) === undefined) return undefined;
+  const [begin, end] = [first.validFromDate.getTime() / 1000, first.validToDate.getTime() / 1000];
+  const key = attempt(() => first.publicKey.export({ type: "spki", format: "pem" }));
+  if (key !== keys.publicKey || !(begin < end)) return undefined;
   const chain = Buffer.from(input).toString("base64");
   return { name, keyId: keys.keyId, renewAt: renewalTime(begin, end), end, chain };
 }
@@ -40,11 +31,8 @@ export async function servedCertificate(master: Master, name: string): Promise<C
 }
 
 /** Our certificates in the lines that were saved from an earlier cluster. Those have been on another computer, so only the chains count. */
-export async function savedCertificates(master: Master, lines: string): Promise<Certificate[]> {
-  const found: Certificate[] = [];
-  for (const [, name = "", chain = ""] of lines.matchAll(/^([*a-z0-9.-]+) \S+ \S+ \S+ (\S+)/gm)) {
-    const certificate = await certificateIn(master, name, chainOf({ chain }));
-    if (certificate !== undefined) found.push(certificate);
-  }
-  return found;
+export function savedCertificates(master: Master, lines: string): Certificate[] {
+  return [...lines.matchAll(/^([*a-z0-9.-]+) \S+ \S+ \S+ (\S+)/gm)].flatMap(
+    ([, name = "", chain = ""]) => certificateIn(master, name, chainOf({ chain })) ?? [],
+  );
 }

@@ -1,5 +1,5 @@
 /** Keeps a certificate for each name of a route. The leading master orders those that are missing or old, and the others copy them. */
-import { randomBytes } from "crypto";
+import { randomBytes } from "node:crypto";
 import type { Uncertified } from "../../../lib/contracts/router";
 import { type Certificate, parseCertificates } from "../../runtime/router/certificates";
 import { decrypt } from "../../runtime/router/encryption";
@@ -82,7 +82,7 @@ export class Keeper {
     if ("refusal" in result) {
       const { count, reason } = master.note(name, afterRefusal(begun, result.refusal, host.clock.now()));
       host.log(`${name}: no certificate, the next try is in ${waitMin(count)} min: ${reason}`);
-    } else if (await this.take(await certificateIn(master, name, result.chain)).catch(() => false)) {
+    } else if (await this.take(certificateIn(master, name, result.chain)).catch(() => false)) {
       host.log(`${name} has a new certificate`);
     } else {
       host.log(`${name}: ${master.note(name, afterLoss(begun, host.clock.now())).reason}`);

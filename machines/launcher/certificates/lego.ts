@@ -34,7 +34,7 @@ export class Lego {
     this.server = settings.acmeServer ?? LETS_ENCRYPT;
     // lego wants a mail address, and this one exists by custom (RFC 2142).
     this.email = settings.acmeEmail ?? `hostmaster@${name.replace("*.", "")}`;
-    this.accountFolder = `${orderFolder}/accounts/${this.server.split("/")[2]?.replace(/:/g, "_")}/${this.email}`;
+    this.accountFolder = `${orderFolder}/accounts/${this.server.split("/")[2]?.replaceAll(":", "_")}/${this.email}`;
   }
 
   /** Orders the certificate for the file `request` in the order's folder. */

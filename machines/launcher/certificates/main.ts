@@ -2,7 +2,7 @@
  * The bundle that the router brings to masters begins here: `node certificates.js keep|restore|status|cloudflare`. It is a program of its own, so
  * that it works without a launcher too, and only its unit reads the secrets of the DNS provider.
  */
-import { dirname } from "path";
+import { dirname } from "node:path";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { pathsOf } from "../../runtime/model/paths";
 import { parseSettings } from "../../runtime/model/settings";
@@ -21,7 +21,7 @@ const COMMANDS: Readonly<Record<string, (master: Master) => unknown>> = {
   async restore(master) {
     let lines = "";
     for await (const more of process.stdin) lines += more;
-    await master.store(await savedCertificates(master, lines));
+    await master.store(savedCertificates(master, lines));
   },
   cloudflare: ({ host }) => changeRecord(host.processes, process.env, process.argv.slice(3)),
   status: (master) => process.stdout.write(`${JSON.stringify({ uncertified: uncertified(master) })}\n`),

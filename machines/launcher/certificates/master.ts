@@ -1,5 +1,5 @@
 /** The files of a master that concern certificates. The launcher writes `names` and `leads`. */
-import { dirname } from "path";
+import { dirname } from "node:path";
 import {
   type Certificate,
   formatCertificates,

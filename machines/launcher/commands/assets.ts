@@ -1,5 +1,5 @@
 /** Serves files at `/assets` of the Mesos master on this host, which agents can reach in every setup. It asks for no password there. */
-import { dirname } from "path";
+import { dirname } from "node:path";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";

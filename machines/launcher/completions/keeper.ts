@@ -1,5 +1,4 @@
 import type { MasterState } from "../../runtime/model/mesos-json";
-import { groupBy } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
 import { otherMasters, Poll } from "../daemon/poll";
 import {
@@ -91,7 +90,7 @@ export class Completions implements Part {
     const { host } = this.launcher;
     const shared = (await fetchShared(host, otherMasters(host))).flatMap(parseShared);
     if (!this.isCurrent || shared.length > 0) this.launcher.wake();
-    this.heard = groupBy(shared, ({ replica }) => replica);
+    this.heard = Map.groupBy(shared, ({ replica }) => replica);
   }
 
   private copyHeard(): void {
@@ -113,7 +112,7 @@ export class Completions implements Part {
   private followMesos(): void {
     const { host, view, state } = this.launcher;
     const finished = finishedRuns(state);
-    const tasksOf = groupBy(view.tasks, ({ replica }) => replica);
+    const tasksOf = Map.groupBy(view.tasks, ({ replica }) => replica);
     for (const service of this.watched()) {
       for (const definition of service.installed.filter(({ mayComplete }) => mayComplete)) {
         const { id, replica, completion } = definition;

@@ -1,4 +1,4 @@
-import { dirname } from "path";
+import { dirname } from "node:path";
 import { EXECUTE_ADDRESS } from "../../../lib/contracts/ports";
 import { isLive } from "../../runtime/model/mesos-json";
 import { parseSettings } from "../../runtime/model/settings";

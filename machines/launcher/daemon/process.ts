@@ -125,7 +125,7 @@ export class LauncherProcess implements Launcher {
   /** Passes an update on to all listeners. */
   public publish(update: Update): void {
     // The last part records events, and a failure comes before the wait that it causes.
-    this.tell((part) => part.update?.(update), [...this.parts].reverse());
+    this.tell((part) => part.update?.(update), this.parts.toReversed());
     this.launches.update(update);
     this.wake();
   }

@@ -1,6 +1,6 @@
 import { type AgentState, isLive } from "../../runtime/model/mesos-json";
 import { nextLookSec } from "../../runtime/model/periods";
-import { groupBy, type Task, type View } from "../../runtime/model/view";
+import { type Task, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { pausedFile } from "../commands/services/service-files";
 
@@ -30,7 +30,7 @@ export class Shutdowns {
     if (view.leader === undefined) return view;
     const frameworks = new Set(view.frameworks.map(({ id }) => id));
     const gone = this.listed.filter((task) => !frameworks.has(task.framework) && this.isAwaited(task));
-    for (const [agent, tasks] of groupBy(gone, (task) => task.agent)) {
+    for (const [agent, tasks] of Map.groupBy(gone, (task) => task.agent)) {
       const endpoint = view.agents.find(({ id, isReachable }) => id === agent && isReachable)?.endpoint;
       if (endpoint !== undefined) void this.follow(tasks, endpoint);
     }

@@ -1,7 +1,6 @@
 import { labelIn } from "../../runtime/model/definition";
 import { parseTaskId } from "../../runtime/model/ids";
 import type { AgentJson, Amounts, MasterState, TaskJson } from "../../runtime/model/mesos-json";
-import { groupBy } from "../../runtime/model/view";
 import { ROUNDING } from "../model/room";
 
 export interface Movable {
@@ -25,7 +24,7 @@ export function movableTasks({ slaves = [], frameworks = [] }: MasterState, agen
   const placed = frameworks
     .flatMap(({ id, tasks = [] }) => tasks.map((task): Placed => ({ ...task, framework: id })))
     .filter(({ state }) => /STAGING|STARTING|RUNNING/.test(state));
-  const tasksOn = groupBy(placed, (task) => task.slave_id);
+  const tasksOn = Map.groupBy(placed, (task) => task.slave_id);
   const others = slaves.filter(({ id, active }) => active && id !== agent);
   const rooms = others.map((other) => roomOf(other, tasksOn.get(other.id) ?? []));
   const own = (tasksOn.get(agent) ?? []).filter(({ labels }) => labelIn(labels, "definition") !== undefined);

@@ -18,8 +18,7 @@ export function setMoving(
 ): Promise<boolean> {
   const hasPrincipal = host.files.exists(`${host.paths.secrets}/launcher-secret`);
   const call = subscribeCall({ framework, hasPrincipal, isMoving });
-  let answer: (isConfirmed: boolean) => void = () => undefined;
-  const answered = new Promise<boolean>((done) => (answer = done));
+  const { promise: answered, resolve: answer } = Promise.withResolvers<boolean>();
   const cancel = host.clock.after(SUBSCRIBED_SEC, () => answer(false));
   const subscription = host.mesos.subscribe(leader.endpoint, call, {
     event: ({ type }) => answer(type === "SUBSCRIBED"),

@@ -1,11 +1,11 @@
-import { groupBy, type Task, type View } from "../../runtime/model/view";
+import { type Task, type View } from "../../runtime/model/view";
 
 export class ListedRuns {
   private readonly byName: ReadonlyMap<string, Task[]>;
   private readonly connected: ReadonlySet<string>;
 
   constructor(public readonly view: View) {
-    this.byName = groupBy(
+    this.byName = Map.groupBy(
       view.tasks.filter(({ isFill }) => !isFill),
       ({ service }) => service,
     );

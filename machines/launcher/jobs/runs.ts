@@ -111,7 +111,7 @@ function runOf(json: TaskV1, isOver: boolean, now: number): Run | undefined {
     ({ source, state, reason }) =>
       (source !== "SOURCE_MASTER" && reason !== "REASON_RECONCILIATION") || state === "TASK_ERROR",
   );
-  const last: Omit<StatusV1, "task_id"> = own[own.length - 1] ?? { state: "TASK_STAGING" };
+  const last: Omit<StatusV1, "task_id"> = own.at(-1) ?? { state: "TASK_STAGING" };
   const first = own.find(({ state }) => state === "TASK_RUNNING") ?? own[0];
   const hasLived = /STAGING|STARTING|RUNNING|KILLING/.test(last.state);
   return {

@@ -1,6 +1,6 @@
 /** Explains why a job would wait forever. Other runs, and the second task of a replica during an update, free their room by themselves. */
 import type { TaskInfo } from "../../runtime/model/definition";
-import { type Agent, groupBy, type View } from "../../runtime/model/view";
+import { type Agent, type View } from "../../runtime/model/view";
 import { inUse, type Service } from "../model/declared";
 import { amountOf } from "../model/room";
 
@@ -31,7 +31,7 @@ export function occupiedAgents({ agents, tasks }: View, services: readonly Servi
     .map(inUse)
     .filter(({ isPaused }) => !isPaused)
     .flatMap(({ installed, wanted }) => installed.filter(({ id }) => wanted.some((one) => one.id === id)));
-  const byAgent = groupBy(replicas, ({ replica }) => places.get(replica) ?? "");
+  const byAgent = Map.groupBy(replicas, ({ replica }) => places.get(replica) ?? "");
   return agents.map((agent) => ({ ...agent, replicas: byAgent.get(agent.id) ?? [] }));
 }
 
@@ -66,7 +66,7 @@ export function shortageOf(needs: Resources, agents: readonly Occupied[]): strin
 
 /** Such as `96 of 1200 MiB left (db reserves 976, web 128)`. */
 function roomText(agent: Occupied, size: Size): string {
-  const users = [...groupBy(agent.replicas, ({ service }) => service)]
+  const users = [...Map.groupBy(agent.replicas, ({ service }) => service)]
     .map(([service, replicas]) => ({ service, amount: sum(replicas, size) }))
     .sort((a, b) => b.amount - a.amount)
     .map(({ service, amount }, index) => `${service}${index === 0 ? " reserves" : ""} ${amount}`);

@@ -110,5 +110,5 @@ function outcomeOf(result: LaunchResult): Outcome {
 }
 
 export function refused(why: string): Outcome {
-  return { kind: "refused", why: why.trim().replace(/\n/g, "; ") };
+  return { kind: "refused", why: why.trim().replaceAll("\n", "; ") };
 }

@@ -28,7 +28,7 @@ export function attemptsIn(answer: GetTasks | undefined): Attempt[] {
       hash: labelIn(task.labels?.labels, "definition"),
       state: task.state,
       isCurrent: list === "tasks",
-      changedAt: task.statuses?.[task.statuses.length - 1]?.timestamp ?? 0,
+      changedAt: task.statuses?.at(-1)?.timestamp ?? 0,
       status: statusesOf(task)
         .filter(({ reason }) => reason !== "REASON_FRAMEWORK_REMOVED")
         .pop(),

@@ -1,5 +1,5 @@
 /** Recognises damaged files. A failing disk can leave them empty or cut short. */
-import { basename, dirname } from "path";
+import { basename, dirname } from "node:path";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import { hasHash } from "./task-files";

@@ -1,5 +1,5 @@
 /** Recognizes the tasks of an update that this host has missed. */
-import { groupBy, isSteady, type Task } from "../../runtime/model/view";
+import { isSteady, type Task } from "../../runtime/model/view";
 import type { Wanted } from "./declared";
 
 /** Whether a task of a replica has a later version than the wanted one. */
@@ -31,6 +31,6 @@ export function firstOvertaken(
   now: number,
   stableSec: number,
 ): Wanted | undefined {
-  const byReplica = groupBy(tasks, ({ replica }) => replica);
+  const byReplica = Map.groupBy(tasks, ({ replica }) => replica);
   return wanted.find((one) => laterTask(one, byReplica.get(one.replica) ?? [], now, stableSec));
 }

@@ -2,8 +2,8 @@
  * The files that tasks mount. `files/NAME/HASH` has an archive of a service or a job, in base64. All its replicas share it, and their
  * definitions have only the hash.
  */
-import { randomBytes } from "crypto";
-import { gunzipSync } from "zlib";
+import { randomBytes } from "node:crypto";
+import { gunzipSync } from "node:zlib";
 import { attempt } from "../../../lib/contracts/attempt";
 import { sha256 } from "../../../lib/contracts/hash";
 import { shortHash } from "../../../lib/contracts/short-hash";

@@ -3,7 +3,7 @@
  * registry gets its chance. Every master does this from its own view, so a new leader has the pins too.
  */
 import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
-import { groupBy, isSteady, type Task } from "../../runtime/model/view";
+import { isSteady, type Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { readPrevious } from "../commands/services/previous";
 import type { Launcher, Part } from "../daemon/part";
@@ -52,7 +52,7 @@ export function pinsPart(launcher: Launcher): Part {
   }
 
   function step(): undefined {
-    const tasks = groupBy(unpinned.size === 0 ? [] : launcher.view.tasks, ({ service }) => service);
+    const tasks = Map.groupBy(unpinned.size === 0 ? [] : launcher.view.tasks, ({ service }) => service);
     for (const one of unpinned) {
       const start = launcher.services.has(one.name) ? goodTask(one, tasks.get(one.name)) : goodRun(one);
       if (start === undefined) continue;
@@ -102,7 +102,7 @@ function updatePins(host: Host, name: string, service: Service | undefined): Unp
     ...[...ids].map((id) => readDefinition(host, id)),
     ...readPrevious(host, name),
   ];
-  const byTag = [...groupBy(definitions, (one) => tagOf(one) ?? "")].filter(([tag]) => tag !== "");
+  const byTag = [...Map.groupBy(definitions, (one) => tagOf(one) ?? "")].filter(([tag]) => tag !== "");
   const lacking = byTag.flatMap(([tag, own]) => updatePin(host, name, tag, own) ?? []);
   // A damaged definition comes back with a repair.
   if (definitions.includes(undefined)) return lacking;

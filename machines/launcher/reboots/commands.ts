@@ -1,5 +1,5 @@
 /** The commands of `order-reboots`. The command `cdktf-mesos` reads the output of `status` and the exit code of `hold`. */
-import { dirname } from "path";
+import { dirname } from "node:path";
 import type { FirstMaster } from "./first-master";
 import { takeStep } from "./order";
 import { outageOf, readLine, readTurn } from "./records";

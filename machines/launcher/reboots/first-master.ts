@@ -1,4 +1,4 @@
-import { dirname } from "path";
+import { dirname } from "node:path";
 import type { Host, Mesos } from "../../runtime/system/ports";
 
 /** The machine that orders all reboots. So no election can give two machines a turn at once, and nobody reboots while it is down. */

@@ -2,7 +2,7 @@
  * The bundle for reboots begins here: `node reboots.js [step|status|hold]`. It comes with a master's own files, because a cluster without
  * tasks has no launcher.
  */
-import { statSync } from "fs";
+import { statSync } from "node:fs";
 import { unlessMissing } from "../../runtime/model/errors";
 import { pathsOf } from "../../runtime/model/paths";
 import { durableFiles } from "../../runtime/system/durable-files";

@@ -1,5 +1,5 @@
 /** The first master's settings and its records of reboots, which outlast its own reboot. Only this machine's clock counts. */
-import { dirname } from "path";
+import { dirname } from "node:path";
 import { parseSettings } from "../../runtime/model/settings";
 import type { FirstMaster } from "./first-master";
 import { zoneOfRegion } from "./hours";

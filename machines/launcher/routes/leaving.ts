@@ -4,7 +4,7 @@
  */
 import { secretOf, type Wait } from "../../runtime/feed/messages";
 import { nextLookSec } from "../../runtime/model/periods";
-import { groupBy, type Task, type View } from "../../runtime/model/view";
+import { type Task, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
 import { askLeader } from "../feed/ask-leader";
@@ -120,7 +120,7 @@ function mark(host: Host, tasks: readonly Task[]): boolean {
 const replicasOfViews = new WeakMap<View, Map<string, Task[]>>();
 
 function tasksOfReplica(view: View, { replica }: Task): Task[] {
-  const replicas = replicasOfViews.get(view) ?? groupBy(view.tasks, (task) => task.replica);
+  const replicas = replicasOfViews.get(view) ?? Map.groupBy(view.tasks, (task) => task.replica);
   replicasOfViews.set(view, replicas);
   return replicas.get(replica) ?? [];
 }

@@ -1,4 +1,4 @@
-import { groupBy, type Task } from "../../runtime/model/view";
+import { type Task } from "../../runtime/model/view";
 
 const rankOf = (task: Task): number => task.route?.rank ?? 0;
 
@@ -25,7 +25,7 @@ export function servedLines(
     const replica = line.split(" ")[3];
     return replica !== undefined && !known.has(replica);
   });
-  for (const [service, own] of groupBy(routed, (task) => task.service)) {
+  for (const [service, own] of Map.groupBy(routed, (task) => task.service)) {
     const usable = own.filter((task) => rankOf(task) > 0 && !leaving.has(task.framework));
     const best = Math.max(...usable.map(rankOf));
     const latest = new Map<string, Task>();

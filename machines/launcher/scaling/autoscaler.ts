@@ -1,4 +1,4 @@
-import { groupBy, isSettled, type Task } from "../../runtime/model/view";
+import { isSettled, type Task } from "../../runtime/model/view";
 import type { Launcher, Part } from "../daemon/part";
 import type { Broadcast } from "../feed/broadcast";
 import { isUpdating, replicaCount, type Service } from "../model/declared";
@@ -65,7 +65,7 @@ export class Autoscaler implements Part {
       return;
     const isWarm = ({ framework }: Task): boolean =>
       last.at - (this.healthySince.get(framework) ?? Infinity) >= host.periods.WARM_UP_SEC;
-    const tasksOf = groupBy(live, ({ service }) => service);
+    const tasksOf = Map.groupBy(live, ({ service }) => service);
     for (const service of this.scalable()) {
       const [key, history] = [JSON.stringify(service.scale), histories.get(service.name)];
       const tasks = tasksOf.get(service.name) ?? [];

@@ -37,5 +37,5 @@ async function fetchSecrets(host: Host, name: string, definition: TaskInfo): Pro
   files.write(file, JSON.stringify(definition));
   const { code, stdout, stderr } = await runFetchSecrets(host, name, file);
   files.remove(file);
-  return code === 0 ? { definition: stdout } : { problem: stderr.trim().replace(/\n/g, "; ") };
+  return code === 0 ? { definition: stdout } : { problem: stderr.trim().replaceAll("\n", "; ") };
 }

@@ -1,6 +1,6 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
 import type { Periods } from "../../runtime/model/periods";
-import { groupBy, isSteady, type Leader, type Task } from "../../runtime/model/view";
+import { isSteady, type Leader, type Task } from "../../runtime/model/view";
 import { damageText } from "../model/damage";
 import type { Decision } from "../model/decision";
 import {
@@ -148,7 +148,7 @@ function stoppedOf({ pausedAt }: Service, tasks: readonly Task[]): Ending[] {
 
 /** Tasks of replicas that a deploy has removed. The deploy's command ends them, unless no leader knew them then, or another host led. */
 function surplusOf({ wanted, installed }: Service, tasks: readonly Task[]): Task[] {
-  const last = wanted[wanted.length - 1];
+  const last = wanted.at(-1);
   if (last === undefined) return [];
   return tasks.filter(
     ({ isLive, number, generation, replica }) =>
@@ -161,8 +161,8 @@ function surplusOf({ wanted, installed }: Service, tasks: readonly Task[]): Task
 }
 
 function replicasOf(service: Service, tasks: readonly Task[]): Replica[] {
-  const definitions = groupBy(service.installed, ({ replica }) => replica);
-  const listed = groupBy(tasks, ({ replica }) => replica);
+  const definitions = Map.groupBy(service.installed, ({ replica }) => replica);
+  const listed = Map.groupBy(tasks, ({ replica }) => replica);
   return service.wanted.flatMap((wanted) => {
     // Stryker disable next-line ArrayDeclaration: a text in place of a missing list is not the wanted definition
     const installed = definitions.get(wanted.replica) ?? [];

@@ -1,6 +1,6 @@
 import { isLive } from "../../runtime/model/mesos-json";
 import type { Periods } from "../../runtime/model/periods";
-import { groupBy, isSettled, type Task } from "../../runtime/model/view";
+import { isSettled, type Task } from "../../runtime/model/view";
 import type { Completions } from "../completions/keeper";
 import { mustServe } from "../completions/rules";
 import type { Decision } from "../model/decision";
@@ -136,7 +136,7 @@ export class ServiceRunner implements Part {
     const now = host.clock.now();
     this.followStarts();
     const tasks = this.endings.judge(view.tasks.filter(({ service }) => services.has(service)));
-    const tasksOf = groupBy(tasks, ({ service }) => service);
+    const tasksOf = Map.groupBy(tasks, ({ service }) => service);
     for (const service of [...services.values()])
       if (markServed(host, service, tasksOf.get(service.name) ?? [])) this.launcher.reload(service.name);
     const at = {

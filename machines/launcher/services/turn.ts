@@ -2,7 +2,7 @@
  * The order in which an update changes the replicas of a service. Every launcher computes the same order, so an update continues when its
  * deploy is interrupted or another master leads.
  */
-import { groupBy, isSteady, type Task } from "../../runtime/model/view";
+import { isSteady, type Task } from "../../runtime/model/view";
 import { hasCompleted, type Service } from "../model/declared";
 
 /**
@@ -24,11 +24,11 @@ export function stagesOf(
   now: number,
   stableSec: number,
 ): Map<string, Stage> {
-  const live = groupBy(
+  const live = Map.groupBy(
     tasks.filter((task) => task.isLive && !task.isFill),
     (task) => task.replica,
   );
-  const definitions = groupBy(installed, ({ replica }) => replica);
+  const definitions = Map.groupBy(installed, ({ replica }) => replica);
   const completed = new Set(installed.filter(hasCompleted).map(({ id }) => id));
   const stages = new Map<string, Stage>();
   for (const { id, replica, hash } of wanted) {

@@ -41,7 +41,7 @@ export function forAgent(definition: TaskInfo, use: VolumeUse): TaskInfo {
 
 /** A volume is filled before its folders are, as it would no longer be empty afterwards. */
 function inFillOrder({ container }: TaskInfo): Mount[] {
-  return [...(container.volumes ?? [])].sort((a, b) => (a.sub_path?.length ?? 0) - (b.sub_path?.length ?? 0));
+  return (container.volumes ?? []).toSorted((a, b) => (a.sub_path?.length ?? 0) - (b.sub_path?.length ?? 0));
 }
 
 /** The task that checks the paths of another one's volumes, and fills empty ones. It has the same labels, so reports list it as an attempt. */

@@ -1,6 +1,6 @@
 /** The socket by which commands reach the launcher's process: a line of JSON each way. Only root can connect. */
-import { chmodSync } from "fs";
-import { connect, createServer } from "net";
+import { chmodSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { parseJson } from "../../runtime/model/definition";
 import { onlyService, type View, viewOf } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";

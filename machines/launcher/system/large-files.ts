@@ -1,9 +1,10 @@
 /** Files that are too large to hold in memory, such as the layers of images. */
-import { createHash } from "crypto";
-import * as fs from "fs";
-import { dirname } from "path";
-import { pipeline, type Readable, Writable } from "stream";
-import { createGunzip } from "zlib";
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { dirname } from "node:path";
+import type { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
 import { attempt } from "../../../lib/contracts/attempt";
 import { parseCurlSettings, usesTls } from "../../runtime/system/curl-settings";
 import { sendToMesos } from "../../runtime/system/mesos-http";
@@ -31,33 +32,29 @@ export interface LargeFiles {
   rename(from: string, to: string): void;
   /** Sets the time of a file's last change, in seconds since 1970. */
   touch(path: string, time: number): void;
+  /** The room on a folder's disk, without that which only root may use. */
+  freeMiB(folder: string): number;
   /** Undefined if there is no such file. */
   stat(path: string): { readonly bytes: number; readonly changedAt: number } | undefined;
 }
 
-function save(source: Readable, path: string): Promise<Error | undefined> {
+function save(source: Readable, path: string): Promise<void> {
   // The stream would create the file later, perhaps after a failure has been cleaned up.
-  const sink = fs.createWriteStream(path, { fd: fs.openSync(path, "w", 0o600) });
-  return new Promise((done) => pipeline(source, sink, (error) => done(error ?? undefined)));
+  return pipeline(source, fs.createWriteStream(path, { fd: fs.openSync(path, "w", 0o600) }));
 }
 
 /** @param input returns standard input, which Node opens only when it is used */
 export function nodeLargeFiles(input: () => Readable = () => process.stdin): LargeFiles {
   return {
-    async saveInput(path) {
-      const error = await save(input(), path);
-      if (error !== undefined) throw error;
-    },
+    saveInput: async (path) => save(input(), path),
     download,
     maxServedBytes: ({ files, paths }) =>
       usesTls(parseCurlSettings(files.read(`${paths.secrets}/curl`))) ? MAX_TLS_BYTES : undefined,
     unpackedHash(path) {
       const hash = createHash("sha256");
-      const sink = new Writable({ write: (chunk: Buffer, _, next) => (hash.update(chunk), next()) });
-      return new Promise((done) =>
-        pipeline(fs.createReadStream(path), createGunzip(), sink, (error) =>
-          done(error ? undefined : hash.digest("hex")),
-        ),
+      return pipeline(fs.createReadStream(path), createGunzip(), hash).then(
+        () => hash.digest("hex"),
+        () => undefined,
       );
     },
     rename(from, to) {
@@ -66,6 +63,10 @@ export function nodeLargeFiles(input: () => Readable = () => process.stdin): Lar
       nodeDisk.sync(dirname(to));
     },
     touch: (path, time) => fs.utimesSync(path, time, time),
+    freeMiB(folder) {
+      const { bavail, bsize } = fs.statfsSync(folder);
+      return Math.floor((bavail * bsize) / 2 ** 20);
+    },
     stat(path) {
       const stats = attempt(() => fs.statSync(path));
       return stats && { bytes: stats.size, changedAt: stats.mtimeMs / 1000 };
@@ -84,9 +85,12 @@ function download(host: Host, endpoint: string, urlPath: string, path: string): 
     const timer = setTimeout(finish, DOWNLOAD_MS, false);
     sent.setTimeout(SILENT_MS, () => finish(false));
     sent.on("error", () => finish(false));
-    sent.on("response", async (response) => {
-      // Node 12 ends the answer without an error when its connection breaks.
-      finish(response.statusCode === 200 && (await save(response, path)) === undefined && response.complete);
+    sent.on("response", (response) => {
+      if (response.statusCode !== 200) return finish(false);
+      save(response, path).then(
+        () => finish(true),
+        () => finish(false),
+      );
     });
   });
 }

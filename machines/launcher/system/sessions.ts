@@ -1,7 +1,7 @@
 /** Connects sessions to streams. */
-import { chmodSync } from "fs";
-import { createServer, type Server } from "net";
-import type { Readable } from "stream";
+import { chmodSync } from "node:fs";
+import { createServer, type Server } from "node:net";
+import type { Readable } from "node:stream";
 import { nodeDisk } from "../../runtime/system/node-disk";
 import type { Session, SessionPeer } from "../../runtime/system/ports";
 

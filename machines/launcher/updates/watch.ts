@@ -1,5 +1,5 @@
 import { labelOf } from "../../runtime/model/definition";
-import { groupBy, isSettled, isSteady, type Task } from "../../runtime/model/view";
+import { isSettled, isSteady, type Task } from "../../runtime/model/view";
 import { changing, type Context } from "../commands/command";
 import { isHopeless } from "../commands/reports/crash-loop";
 import { previousFile } from "../commands/services/service-files";
@@ -66,7 +66,7 @@ export class UpdateWatch implements Part {
     if (this.watched.size === 0) return;
     const { host, view, services } = this.launcher;
     const live = view.tasks.filter(({ isLive, isFill }) => isLive && !isFill);
-    const tasksOf = groupBy(live, ({ service }) => service);
+    const tasksOf = Map.groupBy(live, ({ service }) => service);
     for (const [name, watched] of this.watched) {
       const service = services.get(name);
       const work = watched.isBusy

@@ -1,4 +1,4 @@
-import { createHmac } from "crypto";
+import { createHmac } from "node:crypto";
 import { sha256 } from "../../../lib/contracts/hash";
 
 /** The credentials of a role, as the metadata service gives them. */

@@ -2,7 +2,7 @@
  * An encrypted and authenticated conversation over a connection. Each side first sends a greeting with a random number, and the keys come
  * from both greetings and the topic's secret. So a message that is forged, repeated, out of order or from another connection ends it.
  */
-import { createCipheriv, createDecipheriv, createHmac, randomBytes } from "crypto";
+import { createCipheriv, createDecipheriv, createHmac, randomBytes } from "node:crypto";
 import { parseJson } from "../model/definition";
 import type { Connection, ConnectionListener } from "../system/ports";
 import { FORMAT, type Topic } from "./messages";

@@ -1,5 +1,5 @@
 /** The messages of the feed. */
-import { deflateRawSync, inflateRawSync } from "zlib";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { RoleAnswer } from "../aws/sts";
 import { parseJson } from "../model/definition";
 import type { Store } from "../system/ports";

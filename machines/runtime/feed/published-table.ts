@@ -1,4 +1,4 @@
-import { createHash } from "crypto";
+import { createHash } from "node:crypto";
 import type { TableChange } from "./messages";
 import type { Rows } from "./table";
 

@@ -2,7 +2,6 @@
 import type { Forwarding } from "../../../lib/contracts/summary-format";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
-import { groupBy } from "../model/view";
 import type { Rows, Table } from "./table";
 
 /** The line `SERVICE JSON` of each service, with its `ServiceRoutes`. */
@@ -33,7 +32,7 @@ export const HOLDS: Table<Hold> = "holds";
 
 /** Lines by their first word. */
 export function rowsOfLines(text: string): Rows<string> {
-  const groups = groupBy(text.match(/[^\n]+/g) ?? [], (line) => line.split(" ", 1)[0] as string);
+  const groups = Map.groupBy(text.match(/[^\n]+/g) ?? [], (line) => line.split(" ", 1)[0] as string);
   return new Map([...groups].map(([key, lines]) => [key, lines.join("\n")]));
 }
 

@@ -175,7 +175,7 @@ function visitorOf({ id, slave_id: agent, statuses = [], labels }: TaskJson): Vi
 }
 
 function placeOf(statuses: readonly StatusJson[]): Pick<Task, "address" | "container"> {
-  const status = statuses[statuses.length - 1]?.container_status;
+  const status = statuses.at(-1)?.container_status;
   return {
     address: status?.network_infos?.[0]?.ip_addresses?.[0]?.ip_address,
     container: status?.container_id?.value,
@@ -207,7 +207,7 @@ function frameworkOf(json: FrameworkJson, listed: readonly TaskJson[]): Framewor
 
 function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boolean, now: number): Task {
   const { state, statuses = [] } = json;
-  const last = statuses[statuses.length - 1];
+  const last = statuses.at(-1);
   const isChecked = json.health_check !== undefined;
   const isHealthy = state === "TASK_RUNNING" && (!isChecked || last?.healthy === true) && isReachable;
   const { address, container } = placeOf(statuses);
@@ -260,17 +260,6 @@ export function hasSameLists(one: View, other: View): boolean {
 /** Whether a task has been healthy for some seconds. One that has just come up may fail at once. Its agent's clock may be ahead. */
 export function isSteady({ isHealthy, since }: Task, now: number, seconds: number): boolean {
   return isHealthy && (since > now + 1 || now - since >= seconds);
-}
-
-/** Sorts items into lists by a key. */
-export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** The view without the tasks and frameworks of other services, if one is named. */

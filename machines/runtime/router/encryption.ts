@@ -1,5 +1,5 @@
 /** Ids and encrypted texts that all machines with the router's secret can compute and read. */
-import { createCipheriv, createDecipheriv, createHmac, pbkdf2Sync } from "crypto";
+import { createCipheriv, createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
 import { sha256 } from "../../../lib/contracts/hash";
 
 /** As `router_id`: the same on all machines, and it reveals nothing. */

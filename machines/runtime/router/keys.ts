@@ -2,7 +2,7 @@
  * The keys of routes. All machines derive the same ones from the router's secret, so only certificates travel, and those are public.
  * Stored certificates are for these keys, so the bytes must never change.
  */
-import { createECDH, createHash } from "crypto";
+import { createECDH, hash } from "node:crypto";
 import { idOf } from "./encryption";
 import type { RouterSettings } from "./routes";
 
@@ -30,19 +30,21 @@ export function deriveKeys(secret: string, { acmeServer, keyVersion }: RouterSet
   const routes = keyPair(`routes:${version}:${secret}\n`);
   const account = keyPair(`account:${version}:${secret}\n`);
   const publicKey = pem("PUBLIC KEY", BEFORE_PUBLIC + routes.point.toString("hex"));
-  const [x, y] = [account.point.subarray(1, 33), account.point.subarray(33)].map(base64Url);
+  const [x, y] = [account.point.subarray(1, 33), account.point.subarray(33)].map((half) =>
+    half.toString("base64url"),
+  );
   return {
     privateKey: routes.privateKey,
     publicKey,
     keyId: idOf(secret, publicKey.trimEnd()),
     accountKey: account.privateKey,
-    thumbprint: base64Url(sha256(JSON.stringify({ crv: "P-256", kty: "EC", x, y }))),
+    thumbprint: hash("sha256", JSON.stringify({ crv: "P-256", kty: "EC", x, y }), "base64url"),
   };
 }
 
 function keyPair(seed: string): { privateKey: string; point: Buffer } {
   // A number that begins with a zero byte is always below the order of the curve.
-  const scalar = sha256(seed).fill(0, 0, 1);
+  const scalar = hash("sha256", seed, "buffer").fill(0, 0, 1);
   const curve = createECDH("prime256v1");
   curve.setPrivateKey(scalar);
   const point = curve.getPublicKey();
@@ -53,13 +55,4 @@ function keyPair(seed: string): { privateKey: string; point: Buffer } {
 function pem(label: string, hex: string): string {
   const text = Buffer.from(hex, "hex").toString("base64");
   return `-----BEGIN ${label}-----\n${text.replace(/.{1,64}/g, "$&\n")}-----END ${label}-----\n`;
-}
-
-function sha256(text: string): Buffer {
-  return createHash("sha256").update(text).digest();
-}
-
-/** Node 12 lacks this encoding. */
-function base64Url(bytes: Buffer): string {
-  return bytes.toString("base64").replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
 }

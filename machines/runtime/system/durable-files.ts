@@ -1,4 +1,4 @@
-import { dirname } from "path";
+import { dirname } from "node:path";
 import type { Paths } from "../model/paths";
 import type { Disk, Files } from "./ports";
 

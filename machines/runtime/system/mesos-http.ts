@@ -1,5 +1,5 @@
 /** Requests to masters and agents, with the passwords and the certificate of this machine. */
-import * as http from "http";
+import * as http from "node:http";
 import { parseCurlSettings, usesTls } from "./curl-settings";
 import type { Store } from "./ports";
 
@@ -39,7 +39,7 @@ export function sendToMesos({ files, paths }: Store, request: HttpRequest): http
   };
   // TLS costs each command time and memory, so it is loaded only when needed.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const client = isSecure ? (require("https") as typeof http) : http;
+  const client = isSecure ? (require("node:https") as typeof http) : http;
   const sent = client.request(`${isSecure ? "https" : "http"}://${endpoint}${path}`, options);
   // A machine that is switched off does not refuse the connection.
   const timer = setTimeout(() => sent.destroy(new Error(`${endpoint} does not answer`)), CONNECT_MS);

@@ -1,5 +1,5 @@
-import { spawn } from "child_process";
-import * as fs from "fs";
+import { spawn } from "node:child_process";
+import * as fs from "node:fs";
 import { unless, unlessMissing } from "../model/errors";
 import { closing } from "./descriptors";
 import type { Disk } from "./ports";
@@ -17,13 +17,7 @@ export const nodeDisk: Disk = {
   exists: (path) => fs.existsSync(path),
   list: (folder) => unlessMissing(() => fs.readdirSync(folder).sort()) ?? [],
   makeFolder: (path, mode) => void fs.mkdirSync(path, { recursive: true, mode }),
-  remove(path) {
-    unlessMissing(() => {
-      if (!fs.lstatSync(path).isDirectory()) return fs.unlinkSync(path);
-      for (const name of fs.readdirSync(path)) nodeDisk.remove(`${path}/${name}`);
-      fs.rmdirSync(path);
-    });
-  },
+  remove: (path) => fs.rmSync(path, { recursive: true, force: true }),
   // Node cannot lock a file. The lock belongs to the open file, which this process shares with `flock` and keeps after that has ended.
   lock(path, waitSec) {
     // This sets the time of the file, by which the masters postpone night reboots after a change.

@@ -1,4 +1,4 @@
-import * as net from "net";
+import * as net from "node:net";
 import type { Connection, ConnectionListener, Network } from "./ports";
 
 const HEAD_BYTES = 4;

@@ -1,7 +1,7 @@
-import { spawn } from "child_process";
-import { readdirSync, readFileSync } from "fs";
-import { constants } from "os";
-import { createInterface } from "readline";
+import { spawn } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { constants } from "node:os";
+import { createInterface } from "node:readline";
 import { attempt } from "../../../lib/contracts/attempt";
 import type { Processes, RunOptions } from "./ports";
 

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from "fs";
-import * as http from "http";
-import type { SecureContext } from "tls";
+import { existsSync, readFileSync } from "node:fs";
+import * as http from "node:http";
+import type { SecureContext } from "node:tls";
 import type { Web } from "./ports";
 
 /** A machine that is switched off does not refuse the connection. */
@@ -14,12 +14,12 @@ export function nodeWeb(authorities: string): Web {
     if (!url.startsWith("https:")) return http.request(url, options);
     // TLS costs memory, so it is loaded only when needed.
     /* eslint-disable @typescript-eslint/no-require-imports */
-    secureContext ??= (require("tls") as typeof import("tls")).createSecureContext({
+    secureContext ??= (require("node:tls") as typeof import("node:tls")).createSecureContext({
       // A master of an existing cluster may have another Linux.
       ca: existsSync(authorities) ? readFileSync(authorities) : undefined,
     });
     const secure = { ...options, secureContext };
-    return (require("https") as typeof http).request(url, secure);
+    return (require("node:https") as typeof http).request(url, secure);
     /* eslint-enable @typescript-eslint/no-require-imports */
   }
 

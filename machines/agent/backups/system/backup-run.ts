@@ -1,5 +1,5 @@
 /** One run of a scheduled backup. It stores the same archive as the command `backup`, and deletes the oldest that its job has made. */
-import { openSync } from "fs";
+import { openSync } from "node:fs";
 import { isCutOff, SEALED, type StoredBackup, tagsOfNext } from "../../../../lib/contracts/backup-format";
 import { repositoryFolder } from "../../../../lib/contracts/backup-job";
 import { startIn } from "../../../../lib/contracts/container-spec";

@@ -32,7 +32,7 @@ export async function check(definition: string): Promise<void> {
       throw new Error(`restic can read the repository, but cannot write or delete there: ${stderr.trim()}`);
   } catch (error) {
     const problem = error as Error;
-    for (const [name, value] of secrets) problem.message = problem.message.split(value).join(`[${name}]`);
+    for (const [name, value] of secrets) problem.message = problem.message.replaceAll(value, `[${name}]`);
     problem.message = problem.message.replace(/\/\/[^/\s]*@/g, "//");
     throw problem;
   }

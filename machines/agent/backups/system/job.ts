@@ -1,6 +1,6 @@
 /** The settings of a scheduled backup, and its places on the agent. */
-import { existsSync } from "fs";
-import { basename, dirname } from "path";
+import { existsSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
 import { run } from "./programs";
 

@@ -1,5 +1,5 @@
 /** Keeps the further tries of a run from pausing a volume's tasks again, after a stream has paused them for long and then failed. */
-import { existsSync, readFileSync, writeFileSync } from "fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type Job, RUN } from "./job";
 
 /** The pause that counts as long, and the time for which it holds streams back, in minutes. */

@@ -1,6 +1,6 @@
 /** Runs the programs of a backup. They read files and pipes directly, so no data passes through this process. */
-import { type ChildProcess, spawn } from "child_process";
-import { constants } from "os";
+import { type ChildProcess, spawn } from "node:child_process";
+import { constants } from "node:os";
 import type { Finished } from "../../../runtime/system/ports";
 
 export interface Started {

@@ -1,5 +1,5 @@
 /** Runs restic with the job's variables, which name the repository and its password. */
-import { hostname } from "os";
+import { hostname } from "node:os";
 import { parseJson } from "../../../runtime/model/definition";
 import { nodeClock } from "../../../runtime/system/node-clock";
 import type { Finished } from "../../../runtime/system/ports";

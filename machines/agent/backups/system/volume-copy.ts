@@ -1,7 +1,7 @@
 /** Gets the archive of a volume from the unit `mesos-backups`, which runs `lend` of the script `volume-data`. */
-import { closeSync, openSync } from "fs";
-import { connect, type Socket } from "net";
-import { createInterface } from "readline";
+import { closeSync, openSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { createInterface } from "node:readline";
 import { type Job, RUN } from "./job";
 
 /** The data of a volume at one moment. */

@@ -1,5 +1,5 @@
 /** The end of a copy that runs on the agent, as root. It runs nothing of the image, and does not count towards the task's memory. */
-import { execFileSync } from "child_process";
+import { execFileSync } from "node:child_process";
 import { liesIn, sizeText } from "../../../../lib/contracts/upload-format";
 import { IDLE_MS, Input } from "../../uploads/system/input";
 import type { Done, Ready, Request, Source, Warn } from "../messages";

@@ -1,6 +1,6 @@
-import { spawnSync } from "child_process";
-import { createHash } from "crypto";
-import * as fs from "fs";
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
 import { liesIn, lineage } from "../../../../lib/contracts/upload-format";
 import { unless } from "../../../runtime/model/errors";
 import { UPLOADED_GROUP } from "../../uploads/modes";

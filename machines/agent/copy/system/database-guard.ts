@@ -1,4 +1,4 @@
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { findDatabases, mainFileOf, marksDatabase, natureOf } from "../../../../lib/contracts/databases";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { closing } from "../../../runtime/system/descriptors";

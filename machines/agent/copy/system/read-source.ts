@@ -1,4 +1,4 @@
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { unlessMissing } from "../../../runtime/model/errors";
 import type { Entry, Flags, Pieces, Source, Warn } from "../messages";
 import { joined, meansFolder, quoted, sourceName } from "../paths";

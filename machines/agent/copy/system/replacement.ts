@@ -1,5 +1,5 @@
-import { execFileSync } from "child_process";
-import * as fs from "fs";
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import type { Entry, Flags, Pieces, Source } from "../messages";
 import { entryPath, joined, moved, nameOf, placement } from "../paths";

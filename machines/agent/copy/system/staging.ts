@@ -1,5 +1,5 @@
-import * as fs from "fs";
-import { hostname } from "os";
+import * as fs from "node:fs";
+import { hostname } from "node:os";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { unless } from "../../../runtime/model/errors";

@@ -1,4 +1,4 @@
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { unlessMissing } from "../../../runtime/model/errors";
 import { closing, O_PATH } from "../../../runtime/system/descriptors";

@@ -1,5 +1,5 @@
-import type { Writable } from "stream";
-import { setFlagsFromString } from "v8";
+import type { Writable } from "node:stream";
+import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "vm";
 import type { Input } from "../../uploads/system/input";
 import type { Entry, Pieces, Warn } from "../messages";

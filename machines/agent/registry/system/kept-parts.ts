@@ -1,5 +1,5 @@
 /** Keeps the manifests and configurations of images, by their digests. */
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { digestOf, type Source } from "../image";
 
 /** Each has a few KiB. Mesos removes the layers when the disk fills up. */

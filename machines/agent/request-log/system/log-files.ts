@@ -1,5 +1,5 @@
-import { execFileSync } from "child_process";
-import { appendFileSync, mkdirSync, readdirSync, statSync, unlinkSync } from "fs";
+import { execFileSync } from "node:child_process";
+import { appendFileSync, mkdirSync, readdirSync, statSync, unlinkSync } from "node:fs";
 import { attempt } from "../../../../lib/contracts/attempt";
 import type { Clock } from "../../../runtime/system/ports";
 

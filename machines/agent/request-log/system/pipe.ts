@@ -1,5 +1,5 @@
-import { execFileSync } from "child_process";
-import { Socket, type SocketConstructorOpts } from "net";
+import { execFileSync } from "node:child_process";
+import { Socket, type SocketConstructorOpts } from "node:net";
 import { openPipe } from "../../../../lib/contracts/named-pipe";
 
 /** The most that Linux grants without a capability: about 6,000 lines. HAProxy drops further ones instead of slowing down. */

@@ -1,5 +1,5 @@
-import { spawnSync } from "child_process";
-import { closeSync, existsSync, openSync, readFileSync, readSync } from "fs";
+import { spawnSync } from "node:child_process";
+import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
 import { attempt } from "../../../../lib/contracts/attempt";
 import type { Found, Query } from "../../../../lib/contracts/request-log";
 import { patternsOf, testOf } from "../conditions";

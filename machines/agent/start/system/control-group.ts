@@ -2,8 +2,8 @@
  * Writes a task's limits to its control groups. With version 2, Mesos sets the limit and the reservation of memory in the container's
  * group. The task sees only the group `leaf` below that, so it cannot raise them. Java and Node size themselves by the inner copies.
  */
-import * as fs from "fs";
-import { totalmem } from "os";
+import * as fs from "node:fs";
+import { totalmem } from "node:os";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
 import { cpuQuota, growth, type Kernel, processLimit } from "../limits";
 import { leaveRunning, outputOf, problemOf } from "./programs";

@@ -1,5 +1,5 @@
 /** Notes the state of a task's data before a new image first starts on it, and compares that before a rollback. */
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { attempt } from "../../../../lib/contracts/attempt";
 import type { DataGuard, FilledMount } from "../../../../lib/contracts/fill-request";
 import { isDataFile, isDataFolder } from "../changed-data";

@@ -1,6 +1,6 @@
 /** Fills the empty volumes of a task from its image, as Docker does. It runs in the sandbox of a task of its own. */
-import * as fs from "fs";
-import { posix } from "path";
+import * as fs from "node:fs";
+import { posix } from "node:path";
 import { attempt } from "../../../../lib/contracts/attempt";
 import {
   CHANGED_DATA,

@@ -1,6 +1,6 @@
 /** Copies the files of an image into a folder of a volume, which other tasks may have mounted, and may write to. */
-import type * as crypto from "crypto";
-import * as fs from "fs";
+import type * as crypto from "node:crypto";
+import * as fs from "node:fs";
 import { attempt } from "../../../../lib/contracts/attempt";
 import { run } from "./programs";
 import { Place } from "./root";
@@ -8,7 +8,7 @@ import { Place } from "./root";
 /** The name by which the records in volumes know a text: that of `md5sum <<<TEXT`. */
 export function md5(text: string): string {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- most starts do without it, and it takes some milliseconds to load
-  return (require("crypto") as typeof crypto).createHash("md5").update(`${text}\n`).digest("hex");
+  return (require("node:crypto") as typeof crypto).createHash("md5").update(`${text}\n`).digest("hex");
 }
 
 /** Makes a complete copy in the volume's own folder, which no task sees, and returns its path. The caller must have locked that folder. */

@@ -6,8 +6,8 @@
  * The records of other images, which may share the folder, are beside it. Other tasks can change links at any time, so each entry is
  * changed from its open folder.
  */
-import * as fs from "fs";
-import { posix } from "path";
+import * as fs from "node:fs";
+import { posix } from "node:path";
 import { attempt } from "../../../../lib/contracts/attempt";
 import { mainFileOf, marksDatabase } from "../../../../lib/contracts/databases";
 import { run, say } from "./programs";
@@ -85,7 +85,7 @@ class Follower {
       ? [""]
       : parts.filter((part) => isEmpty(part) && (stateOf(`.${part}`) === "folder" || this.hasPackages(part)));
     // Only a digest, or the tag of an image from a folder, always means the same files.
-    const isCurrent = this.known[this.known.length - 1] === version && /:[0-9a-f]{16,}$/.test(image);
+    const isCurrent = this.known.at(-1) === version && /:[0-9a-f]{16,}$/.test(image);
     if (isCurrent && empty.every((part) => namesIn(source + part).length === 0)) return;
 
     this.findDeleted();

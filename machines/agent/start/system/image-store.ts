@@ -1,6 +1,6 @@
 /** Keeps the folders that an image declares as `VOLUME`. */
-import * as fs from "fs";
-import { posix } from "path";
+import * as fs from "node:fs";
+import { posix } from "node:path";
 import { attempt } from "../../../../lib/contracts/attempt";
 import type { ContainerStart, VolumeMount } from "../../../../lib/contracts/container-spec";
 import { type ImageVolumePlan, planImageVolumes, type Site } from "../image-volumes";

@@ -1,5 +1,5 @@
 /** Gives a task its files, its folders in memory and a read-only root. */
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { type FileData, type MountStep, tmpfsOptions } from "../../../../lib/contracts/container-spec";
 import { SANDBOX_PARENT } from "../../../../lib/contracts/definition-format";
 import { taskFiles } from "../container-record";

@@ -1,6 +1,6 @@
 /** Gives a container its host name and its `/etc/hosts`. */
-import * as fs from "fs";
-import { hostname } from "os";
+import * as fs from "node:fs";
+import { hostname } from "node:os";
 import { attempt } from "../../../../lib/contracts/attempt";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
 import { parseTaskId } from "../../../runtime/model/ids";

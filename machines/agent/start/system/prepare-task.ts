@@ -1,7 +1,7 @@
 /** Prepares a container as Docker would. The steps run in the sandbox and in the mounts of the task's executor, which the machine does not see. */
-import * as fs from "fs";
-import { hostname } from "os";
-import { resolve } from "path";
+import * as fs from "node:fs";
+import { hostname } from "node:os";
+import { resolve } from "node:path";
 import { attempt } from "../../../../lib/contracts/attempt";
 import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";

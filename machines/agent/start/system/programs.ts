@@ -1,7 +1,7 @@
 /** Runs the machine's programs, for what Node cannot do itself. */
-import { spawn, spawnSync } from "child_process";
-import { writeSync } from "fs";
-import { resolve } from "path";
+import { spawn, spawnSync } from "node:child_process";
+import { writeSync } from "node:fs";
+import { resolve } from "node:path";
 
 /** The folder of our programs that stay beside a task. */
 export const OWN = resolve(__dirname, "../images/bin");

@@ -1,5 +1,5 @@
 /** Files by paths that need not be UTF-8. Each character of a path here stands for one byte. */
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { attempt, succeeds } from "../../../../lib/contracts/attempt";
 import { closing } from "../../../runtime/system/descriptors";
 

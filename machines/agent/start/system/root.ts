@@ -1,5 +1,5 @@
 /** Finds and opens paths in an image or a volume, whose links must never lead out of it. */
-import * as fs from "fs";
+import * as fs from "node:fs";
 import { attempt } from "../../../../lib/contracts/attempt";
 import { O_PATH } from "../../../runtime/system/descriptors";
 import type { Files } from "../program";

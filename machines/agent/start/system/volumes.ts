@@ -1,6 +1,6 @@
 /** Mounts volumes where Mesos cannot, because it follows links. Other tasks can change those at any time, so each mount is between open folders. */
-import * as fs from "fs";
-import { posix } from "path";
+import * as fs from "node:fs";
+import { posix } from "node:path";
 import type { VolumeMount } from "../../../../lib/contracts/container-spec";
 import { mount, OWN, run } from "./programs";
 import { kindOf, Place, Root } from "./root";

@@ -1,9 +1,9 @@
 /** Measures or deletes data on this agent, as root. */
-import { execFileSync, spawnSync } from "child_process";
-import { randomBytes } from "crypto";
-import * as fs from "fs";
-import { posix } from "path";
-import { isDeepStrictEqual } from "util";
+import { execFileSync, spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import * as fs from "node:fs";
+import { posix } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { liesIn } from "../../../../lib/contracts/upload-format";
 import { closing } from "../../../runtime/system/descriptors";
 import { lock } from "../../uploads/system/upload-store";

@@ -1,6 +1,6 @@
 /** Finds all data that volumes have left on this agent. It follows no link that a task could have made. */
-import * as fs from "fs";
-import { posix } from "path";
+import * as fs from "node:fs";
+import { posix } from "node:path";
 import { attempt } from "../../../../lib/contracts/attempt";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import { liesIn } from "../../../../lib/contracts/upload-format";

@@ -1,6 +1,6 @@
 /** Tasks read uploaded entries with mode 640 or 750 through ACLs. The agent's `grant-access` sets them for the paths in a list. */
-import { execFileSync } from "child_process";
-import * as fs from "fs";
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
 import type { UploadEntry } from "../../../../lib/contracts/upload-format";
 
 const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = fs.constants;

@@ -1,7 +1,7 @@
 /** The end of an upload that runs on the agent, as root. It prints answers to its output, and messages for people to its error output. */
-import * as fs from "fs";
-import { basename } from "path";
-import { createGunzip } from "zlib";
+import * as fs from "node:fs";
+import { basename } from "node:path";
+import { createGunzip } from "node:zlib";
 import { digestOf } from "../../../../lib/contracts/file-digest";
 import {
   lineage,

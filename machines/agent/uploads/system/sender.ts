@@ -1,11 +1,11 @@
 /** The end of an upload that runs where Terraform runs. */
-import { spawnSync } from "child_process";
-import * as fs from "fs";
-import { hostname } from "os";
-import { dirname } from "path";
-import { pipeline, Readable } from "stream";
-import { promisify } from "util";
-import { createGzip } from "zlib";
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import { hostname } from "node:os";
+import { dirname } from "node:path";
+import { pipeline, Readable } from "node:stream";
+import { promisify } from "node:util";
+import { createGzip } from "node:zlib";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
 import {

@@ -1,6 +1,6 @@
-import { execFileSync } from "child_process";
-import * as fs from "fs";
-import { dirname } from "path";
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import { dirname } from "node:path";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { UploadEntry, UploadManifest } from "../../../../lib/contracts/upload-format";

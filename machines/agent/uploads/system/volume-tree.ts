@@ -1,5 +1,5 @@
-import * as fs from "fs";
-import { basename, dirname } from "path";
+import * as fs from "node:fs";
+import { basename, dirname } from "node:path";
 import { digestOf } from "../../../../lib/contracts/file-digest";
 import { type Content, parentOf, type UploadEntry } from "../../../../lib/contracts/upload-format";
 import { unless } from "../../../runtime/model/errors";

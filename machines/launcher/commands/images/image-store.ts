@@ -6,7 +6,7 @@
  *
  * Only those who know a tag can read an image, so no file there may have a name that can be guessed.
  */
-import { randomBytes } from "crypto";
+import { randomBytes } from "node:crypto";
 import { sha256 } from "../../../../lib/contracts/hash";
 import type { MissingLayer } from "../../../../lib/contracts/requests/image-store";
 import { parseJson } from "../../../runtime/model/definition";
@@ -76,10 +76,10 @@ export class ImageStore {
 
   /** Reads a packed layer from standard input. A broken connection looks like the end of the input, so the digest is checked. */
   public async receive(digest: string): Promise<void> {
-    await this.requireRoom();
+    this.requireRoom();
     await this.withPart(async (part) => {
       await this.large.saveInput(part);
-      await this.requireRoom();
+      this.requireRoom();
       if (`sha256:${await this.large.unpackedHash(part)}` !== digest)
         throw new Failure(`the layer ${digest} has arrived damaged; deploy again`);
       this.large.rename(part, `${this.folder}/blobs/${digest}`);
@@ -113,7 +113,7 @@ export class ImageStore {
     return this.fetch(path, async (manifest) => {
       for (const blob of digestsIn(this.host.files.read(manifest)).map((digest) => `blobs/${digest}`)) {
         if (this.refresh(blob)) continue;
-        await this.requireRoom();
+        this.requireRoom();
         if (!(await this.fetch(blob))) return false;
       }
       return true;
@@ -191,14 +191,8 @@ export class ImageStore {
     }
   }
 
-  /** Node 12 has no function for this. */
-  private async requireRoom(): Promise<void> {
-    const { stdout } = await this.host.processes.run("df", [
-      "--output=avail",
-      "--block-size=1M",
-      this.folder,
-    ]);
-    const free = Number(/(\d+)\s*$/.exec(stdout)?.[1] ?? 0);
+  private requireRoom(): void {
+    const free = this.large.freeMiB(this.folder);
     if (free < FREE_MIB)
       throw new Failure(
         `images must leave ${FREE_MIB} MiB free on the master's disk, got ${free} MiB; make the disk larger, or the image smaller`,

@@ -1,5 +1,5 @@
 import type { ListedPin } from "../../../../lib/contracts/pin-format";
-import { groupBy, type Task, type View } from "../../../runtime/model/view";
+import { type Task, type View } from "../../../runtime/model/view";
 import type { Handler } from "../../api/handler";
 import { jobNames } from "../../jobs/job-files";
 import { readServices, type Service } from "../../model/declared";
@@ -12,7 +12,7 @@ export const listPins: Handler<"pins"> = {
   async run(context) {
     const services = readServices(context);
     const view = await context.launcher.view(context.periods.VIEW_SEC);
-    const tasks = groupBy(view.tasks, ({ service }) => service);
+    const tasks = Map.groupBy(view.tasks, ({ service }) => service);
     const listed: ListedPin[] = [];
     for (const name of [...services.keys(), ...jobNames(context)]) {
       const service = services.get(name);

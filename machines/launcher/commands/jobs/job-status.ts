@@ -1,6 +1,5 @@
 import type { JobRun, JobState } from "../../../../lib/contracts/requests/status";
 import { parseJson } from "../../../runtime/model/definition";
-import { groupBy } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { type Job, jobFile, jobNames, readJob } from "../../jobs/job-files";
@@ -16,7 +15,7 @@ import { hindranceOf } from "./planned";
 export const JOB_STATUS: Handler<"jobs"> = {
   async run(context) {
     const planner = new Planner(context);
-    const refusals = groupBy(readRefusals(context), ({ service }) => service);
+    const refusals = Map.groupBy(readRefusals(context), ({ service }) => service);
     const states: JobState[] = [];
     for (const job of jobNames(context).flatMap((name) => readJob(context, name) ?? [])) {
       await planner.ask(job);

@@ -1,4 +1,4 @@
-import { randomBytes } from "crypto";
+import { randomBytes } from "node:crypto";
 import type { OneOffRequest } from "../../../../lib/contracts/one-off-format";
 import type { TaskInfo } from "../../../runtime/model/definition";
 import { oneOffId } from "../../../runtime/model/one-off";
@@ -60,7 +60,7 @@ export async function oneOffTask(
     const fill = fillDefinition(task, placed);
     return { json: JSON.stringify({ ...fill, task_id, resources, limits, labels }) };
   }
-  const fetched = await withStoredSecrets(context, id.replace(/\./g, "-"), withMounts(definition));
+  const fetched = await withStoredSecrets(context, id.replaceAll(".", "-"), withMounts(definition));
   if ("problem" in fetched) throw new Failure(fetched.problem);
   if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle?.why));
   return forMesos(context, name, fetched.definition);

@@ -1,7 +1,7 @@
 /** Decides when a service counts as started. */
 import type { ReplicaState } from "../../../../lib/contracts/requests/waits";
 import type { Periods } from "../../../runtime/model/periods";
-import { groupBy, isSettled, type Task, type View } from "../../../runtime/model/view";
+import { isSettled, type Task, type View } from "../../../runtime/model/view";
 import type { Wanted } from "../../model/declared";
 
 /** The state of a replica, with the words that follow its name. */
@@ -54,7 +54,7 @@ export function progressOf(
       text: `lacks ${leader.lacking} ${leader.lacking === 1 ? "agent" : "agents"}, which may come back with tasks it does not know`,
     });
   const live = view.tasks.filter(({ isLive, isFill }) => isLive && !isFill);
-  const tasksOf = groupBy(live, ({ replica }) => replica);
+  const tasksOf = Map.groupBy(live, ({ replica }) => replica);
   const healthy: Task[] = [];
   for (const { replica, hash } of wanted) {
     const tasks = tasksOf.get(replica) ?? [];

@@ -61,7 +61,7 @@ export async function reportOn(
     `to see more, on the master at ${view.leader?.address ?? "the address that leads"}: sudo journalctl -u mesos-launcher`,
   ];
   // A launch that is still going on explains less than the one that has failed.
-  const telling = attempts.filter((one) => !UNDER_WAY.includes(stateOf(one))).pop() ?? attempts.slice(-1)[0];
+  const telling = attempts.findLast((one) => !UNDER_WAY.includes(stateOf(one))) ?? attempts.at(-1);
   const problems = output.filter((line) => !INFO_LINE.test(line));
   const last = telling
     ? [`last attempt: ${attemptText(telling)}`]
@@ -120,7 +120,7 @@ function stateOf({ status, state }: Attempt): string {
 
 function attemptText(attempt: Attempt): string {
   const { reason, message } = attempt.status ?? {};
-  const words = [stateOf(attempt), reason, message?.replace(/\n/g, "\\n")];
+  const words = [stateOf(attempt), reason, message?.replaceAll("\n", "\\n")];
   return words.filter(Boolean).join(", ");
 }
 
@@ -149,7 +149,7 @@ async function written(
   attempts: readonly Attempt[],
 ): Promise<string[]> {
   const report: string[] = [];
-  for (const attempt of [...attempts].reverse()) {
+  for (const attempt of attempts.toReversed()) {
     let hasWritten = false;
     for (const stream of STREAMS) {
       const lines = await lastLines(fileOf(host, view, attempt, stream));

@@ -50,7 +50,7 @@ export class SandboxFile {
     for (let at = from; at < to; at += PART_BYTES) {
       const part = await this.part(at, Math.min(PART_BYTES, to - at));
       if (part === undefined) return undefined;
-      text += part.split("\0").join("");
+      text += part.replaceAll("\0", "");
     }
     return text;
   }

@@ -2,7 +2,7 @@ import type { LiveTask } from "../../../../lib/contracts/release-format";
 import type { ReplicaStatus, TaskStatus } from "../../../../lib/contracts/requests/status";
 import { imageOf } from "../../../runtime/model/definition";
 import type { MasterState } from "../../../runtime/model/mesos-json";
-import { groupBy, NO_LEADER, type View, viewOf } from "../../../runtime/model/view";
+import { NO_LEADER, type View, viewOf } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { type Handler, Refusal } from "../../api/handler";
 import { decisionText, isStandby } from "../../model/decision";
@@ -62,9 +62,9 @@ export async function statusOf(
   const isDown = code === NOT_ACTIVE;
   let asked: Map<string, Attempt[]> | undefined;
   const attempts = async () =>
-    (asked ??= groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task));
+    (asked ??= Map.groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task));
   const growing = new Set(view.tasks.filter(({ mayGrow }) => mayGrow).map(({ id }) => id));
-  const refusals = groupBy(readRefusals(host), ({ service }) => service);
+  const refusals = Map.groupBy(readRefusals(host), ({ service }) => service);
   const released = new Map(readLive(host)?.tasks.map((task) => [task.name, task]));
   const replicas: ReplicaStatus[] = [];
   for (const service of services) {
@@ -175,5 +175,5 @@ function tasksByReplica(
     };
     return [seen];
   });
-  return groupBy(tasks, ({ task = "" }) => task.replace(/-\d{14}$/, ""));
+  return Map.groupBy(tasks, ({ task = "" }) => task.replace(/-\d{14}$/, ""));
 }

@@ -1,6 +1,5 @@
 import { parseTaskId } from "../../../runtime/model/ids";
 import type { GetTasks } from "../../../runtime/model/mesos-json";
-import { groupBy } from "../../../runtime/model/view";
 import { type Handler, Refusal, requireCount } from "../../api/handler";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import { readService, type Service } from "../../model/declared";
@@ -25,7 +24,7 @@ export const taskLog: Handler<"service-log"> = {
         `no leading master answers, so it is unknown where ${names.join(", ")} runs`,
       );
     const attempts = attemptsOf(services, known);
-    const byService = groupBy(attempts, ({ task }) => parseTaskId(task)?.service ?? "");
+    const byService = Map.groupBy(attempts, ({ task }) => parseTaskId(task)?.service ?? "");
     const runs = services.flatMap((service) => lastRuns(byService.get(service.name) ?? [], service));
     const output = new TaskOutput(context, emit);
     const unserved = new Map<string, number>();
@@ -59,7 +58,7 @@ async function followRuns(
 ): Promise<void> {
   const seen = new Set(first.map(keyOf));
   // A new leader may learn of runs that had ended long before.
-  const since = first[first.length - 1]?.changedAt ?? 0;
+  const since = first.at(-1)?.changedAt ?? 0;
   const unread: Attempt[] = [];
   const lastTries = new Map<string, number>();
   let running = first.filter(({ isCurrent }) => isCurrent);
@@ -105,7 +104,7 @@ function lastRuns(
   // The leader soon forgets the run of a replica that has completed.
   const completed = installed.flatMap(({ completion }) => (completion?.holds ? completion : []));
   const own: KnownRun[] = [...completed, ...attempts];
-  return [...groupBy(own, ({ task }) => String(parseTaskId(task)?.number))]
+  return [...Map.groupBy(own, ({ task }) => String(parseTaskId(task)?.number))]
     .sort(([a], [b]) => Number(a) - Number(b))
     .flatMap(([, runs]) => {
       const current = runs.filter(({ isCurrent }) => isCurrent);

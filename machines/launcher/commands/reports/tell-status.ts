@@ -47,7 +47,7 @@ export const tellStatus: Command = {
 function problemsOf(replica: string, seen: ReplicaStatus | undefined): string[] {
   if (seen?.completed !== undefined) return [];
   const tasks = seen?.mesos ?? [];
-  const last = tasks[tasks.length - 1];
+  const last = tasks.at(-1);
   if (last === undefined) return [`${replica} is not running${seen?.why ? ` (${seen.why})` : ""}`];
   return tasks.some(({ well }) => well) ? [] : [`${replica} is ${troubleOf(last)}`];
 }

@@ -5,7 +5,7 @@
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
 import { labelOf, type Mount, parseJson, type TaskInfo } from "../../../runtime/model/definition";
-import { groupBy, isSteady, type Task, type View } from "../../../runtime/model/view";
+import { isSteady, type Task, type View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { isDamaged } from "../../model/damage";
 import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
@@ -50,7 +50,7 @@ export function keepPrevious(
   // This master has missed a deploy, so the others know better what has served.
   if (firstOvertaken(service.wanted, view.tasks, host.clock.now(), host.periods.STABLE_SEC)) return;
   // This deploy may have reached the leader first, so its own tasks are no sign of that.
-  const others = groupBy(
+  const others = Map.groupBy(
     view.tasks.filter((task) => task.isLive && !hashes.has(task.hash)),
     ({ replica }) => replica,
   );

@@ -1,5 +1,5 @@
 /** Lets `wait-service` know that the tasks for which it waits are of a version that has proven itself. */
-import { groupBy, isSteady, type Task, type View } from "../../../runtime/model/view";
+import { isSteady, type Task, type View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { inUse, readService, type Service, type Wanted } from "../../model/declared";
 
@@ -31,7 +31,7 @@ export function markRestart(host: Host, service: Service, replica: string, befor
 export function markGrowth(host: Host, before: Service, { tasks }: View): void {
   const steady = tasks.filter((task) => isSteady(task, host.clock.now(), host.periods.STABLE_SEC));
   const { wanted } = inUse(before);
-  const byReplica = groupBy(steady, ({ replica }) => replica);
+  const byReplica = Map.groupBy(steady, ({ replica }) => replica);
   const isProven =
     wanted.length > 1 && wanted.every((one) => byReplica.get(one.replica)?.some((task) => passes(task, one)));
   mark(host, before, isProven ? inUse(readService(host, before.name)).wanted : []);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { handOverFile } from "../../hand-over/files";
 import { jobFile } from "../../jobs/job-files";
@@ -70,7 +69,7 @@ export async function stopServices(context: Context, names: readonly string[]): 
   const left = await awaitAllGone(context, names);
   logStopped(context, stopped);
 
-  const leftOf = groupBy(left ?? [], ({ service }) => service);
+  const leftOf = Map.groupBy(left ?? [], ({ service }) => service);
   const errors: Failure[] = [];
   for (const name of names) {
     const frameworks = leftOf.get(name)?.map(({ framework }) => framework);
@@ -133,6 +132,6 @@ async function forget(context: Context, name: string): Promise<void> {
 /** Logs all errors but the last, which it throws. */
 function failWith(context: Context, errors: readonly Error[]): void {
   for (const { message } of errors.slice(0, -1)) context.log(message);
-  const last = errors[errors.length - 1];
+  const last = errors.at(-1);
   if (last !== undefined) throw last;
 }
