@@ -207,7 +207,9 @@ describe("Join", () => {
   });
 
   it("keeps secrets out of everything that is printed or stored", () => {
-    const blocks = Object.values({ ...joining(), NodeJs_Update: [] }).flat();
+    const blocks = Object.entries(joining()).flatMap(([id, block]) =>
+      id === "NodeJs_Update" ? [] : [block],
+    );
     const loud = blocks.map(({ triggers, provisioner }) => [
       triggers,
       provisioner.map((block: Block) => block["remote-exec"]?.inline),

@@ -154,7 +154,7 @@ describe("Launcher", () => {
     expect(readTemplate(two.provisioner[3].file.content)).toBe(
       'api {"mayMove":true}\ndb {"restarts":["api"],"mayMove":true}\n',
     );
-    expect(three.provisioner[2].file.content).toContain("\nother {");
+    expect(three.provisioner[3].file.content).toContain("\nother {");
     expect(three.triggers).not.toEqual(two.triggers);
     expect(upload().triggers).toEqual(two.triggers);
   });

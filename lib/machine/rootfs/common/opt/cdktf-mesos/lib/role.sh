@@ -3,7 +3,7 @@
 # The parts of every node. The file of each of its roles adds to these lists, so they need no settings. Sourced after node.sh.
 
 ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libatomic1 libcurl4 libsasl2-modules libsvn1 libunwind8)
-ROLE_ARTIFACTS=(mesos node)
+ROLE_ARTIFACTS=(mesos)
 ROLE_UNITS=(weave mesos-reboots)
 ROLE_SECRETS=(WEAVE_PASSWORD MESOS_AGENT_SECRET MESOS_OPERATOR_SECRET)
 ROLE_OPTIONS=(TLS_AUTHORITY_KEY)

@@ -52,7 +52,7 @@ check_repositories() {
 
 check_artifact() { # NAME URL…
   local name=$1 urls=("${@:2}") pattern="$UNREACHABLE|$MISSING" reasons
-  [[ " weaveImages ${ROLE_ARTIFACTS[*]} " == *" $name "* && ! -s $NODE_STATE/artifacts/$name ]] || return 0
+  [[ " weaveImages node ${ROLE_ARTIFACTS[*]} " == *" $name "* && ! -s $NODE_STATE/artifacts/$name ]] || return 0
   if [[ $name == node && -x /opt/cdktf-mesos-node/node ]]; then return; fi
   # 'artifactFolder' has come with the upload
   if [[ -d $NODE_ROOT/saved && $name != zooKeeper ]]; then return; fi
