@@ -7,7 +7,7 @@ import { knownServices, RECORD_KEY, recordText, type ServiceData } from "../../l
 import { postgresVersionIn } from "../../lib/contracts/database-images";
 import { refuseVersions, versionChanges, versionWarnings } from "../../lib/contracts/database-versions";
 import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
-import { readConfiguration } from "../../lib/mesos/workloads/images/lookup/image-configuration";
+import { readConfiguration } from "../../lib/contracts/lookup/image-configuration";
 import { planOf, summaryOf, synthesized } from "../cli/deploy/summary/plans";
 import { testCluster } from "../support/stacks";
 import { declare } from "./application";

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { RootConstruct } from "constructs";
 import { ImageCatalog, RECORD_FILE } from "../../lib/mesos/workloads/images/lookup/image-catalog";
 import { fullName, parseImageName } from "../../lib/contracts/image-name";
-import { askRegistry } from "../../lib/mesos/workloads/images/lookup/registry";
-import type { Answer, Request } from "../../lib/mesos/workloads/images/lookup/requests";
+import { askRegistry } from "../../lib/contracts/lookup/registry";
+import type { Answer, Request } from "../../lib/contracts/lookup/requests";
 import { givenImagesContext } from "../../simulation/mesos/registry/image-configs";
 import { writeProject } from "./projects";
 

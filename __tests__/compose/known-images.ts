@@ -3,7 +3,7 @@ import {
   configurationOf,
   type ImageConfiguration,
   unread,
-} from "../../lib/mesos/workloads/images/lookup/image-configuration";
+} from "../../lib/contracts/lookup/image-configuration";
 
 /** The answers of a made-up registry. It does not answer for names that begin with `unreadable`. All other images have neither `VOLUME` nor `EXPOSE`. */
 const IMAGES = new Map<string, ImageConfiguration>([

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { App, TerraformStack, Testing } from "cdktf";
 import { RootConstruct } from "constructs";
 import { ComposeApplication, HostCluster } from "../../lib";
-import { storedImages } from "../../lib/mesos/workloads/images/lookup/local-builders";
+import { storedImages } from "../../lib/contracts/lookup/local-builders";
 import { isUnitTest } from "../../lib/private/unit-test";
 import { testApp } from "../support/stacks";
 import { writeProject } from "./projects";
 
 // Each lookup ends with this module.
-jest.mock("../../lib/mesos/workloads/images/lookup/local-builders");
+jest.mock("../../lib/contracts/lookup/local-builders");
 
 const FILES = {
   "cdktf.json": "{}",

@@ -74,7 +74,8 @@ describe("a group of agents", () => {
 
     for (const type of Object.keys(before)) {
       for (const [id, block] of Object.entries(before[type] as Block)) {
-        if (/Join_Ready|Join_NodeJs|Teardown_Agents/.test(id)) continue;
+        // The record keeps its input, and only gets a check of the group's type.
+        if (/Join_Ready|Join_NodeJs|Teardown_Agents|MasterCount_Record/.test(id)) continue;
         expect(after[type][id]).toEqual(block);
       }
     }

@@ -13,6 +13,7 @@ export function terraformEnvironment(home: string, motoUrl: string, version?: st
     HOME: home,
     TF_CLI_CONFIG_FILE: writeTerraformSettings(home, version),
     CHECKPOINT_DISABLE: "1",
+    CDKTF_MESOS_IMAGE_LOOKUP: "off",
     // less garbage collection; without any, new memory takes as long
     GOGC: "400",
     AWS_ENDPOINT_URL: motoUrl,

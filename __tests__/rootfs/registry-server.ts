@@ -13,9 +13,14 @@ export class RegistryServer {
   movedTo?: string;
   /** Each header `Authorization` that it got. */
   readonly authorizations = new Set<string>();
+  /** The method of each request for a manifest. */
+  readonly methods: string[] = [];
   /** Address and port, once it listens. */
   host = "";
-  private readonly contents = new Map<string, { readonly type: string; readonly body: string }>();
+  private readonly contents = new Map<
+    string,
+    { readonly type: string; readonly body: string; readonly digest: string }
+  >();
   private readonly server: Server = createServer((request, response) => this.answer(request, response));
 
   /** @param password of the user `me` */
@@ -38,7 +43,7 @@ export class RegistryServer {
   store(content: object | string, type = "application/octet-stream", tag?: string): string {
     const body = typeof content === "string" ? content : JSON.stringify(content, null, 2);
     const digest = `sha256:${createHash("sha256").update(body).digest("hex")}`;
-    for (const name of [digest, tag]) if (name !== undefined) this.contents.set(name, { type, body });
+    for (const name of [digest, tag]) if (name !== undefined) this.contents.set(name, { type, body, digest });
     return digest;
   }
 
@@ -49,6 +54,7 @@ export class RegistryServer {
       send(status, "application/json", JSON.stringify({ errors: [{ code, message: code }] }), more);
     const basic = `Basic ${Buffer.from(`me:${this.password}`).toString("base64")}`;
 
+    if (url.includes("/manifests/")) this.methods.push(method ?? "");
     if (headers.authorization !== undefined) this.authorizations.add(headers.authorization);
     if (this.refusal !== undefined) return refuse(this.refusal.status, this.refusal.code);
     if (url.startsWith("/token")) {
@@ -76,11 +82,11 @@ export class RegistryServer {
 
   private reply(
     url: string,
-    send: (status: number, type: string, body: string) => void,
+    send: (status: number, type: string, body: string, more: object) => void,
     refuse: (status: number, code: string) => void,
   ): void {
     const found = this.contents.get(url.slice(url.lastIndexOf("/") + 1));
     if (found === undefined) refuse(404, "manifest unknown");
-    else send(200, found.type, found.body);
+    else send(200, found.type, found.body, { "Docker-Content-Digest": found.digest });
   }
 }

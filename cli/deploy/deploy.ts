@@ -8,6 +8,7 @@ import { type Choice, readChoice } from "./chosen-services";
 import { commandLine } from "./failure";
 import { withLosses } from "./failure/lost-hosts";
 import { JobRoom } from "./job-room";
+import { checkImages } from "./missing-images";
 import { moveStates } from "./move-states";
 import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
 import { type PlanOptions, StackPlanner } from "./plan-stack";
@@ -128,7 +129,7 @@ export async function deployStacks(
   try {
     for (const runner of runners) {
       const planned = await (early.take(runner) ?? planner.first(runner));
-      const completed = await planner.completed(runner, planned);
+      const completed = withImagesChecked(await planner.completed(runner, planned), runners, choice, options);
       await deployPlan(runner, completed).catch(async (error: unknown) => {
         throw error instanceof TerraformFailure ? await withLosses(error, completed, signal) : error;
       });
@@ -144,6 +145,18 @@ export async function deployStacks(
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
   planner.moves.warn();
   await room.warn(deployed, signal);
+}
+
+/** A deploy that starts nothing pulls no images. */
+function withImagesChecked(
+  planned: DeployPlan,
+  runners: readonly StackRunner[],
+  { services }: Choice,
+  { start }: DeployOptions,
+): DeployPlan {
+  if (start === false) return planned;
+  const stacks = runners.map(({ name, template }) => ({ template, only: services.get(name) }));
+  return { ...planned, notes: [...(planned.notes ?? []), ...checkImages(planned, stacks)] };
 }
 
 /**

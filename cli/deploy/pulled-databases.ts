@@ -3,9 +3,9 @@ import { type Database, recordedServices } from "../../lib/contracts/data-losses
 import { POSTGRESQL, postgresVersionIn } from "../../lib/contracts/database-images";
 import { UPGRADE_PAGE } from "../../lib/contracts/database-versions";
 import { parseImageName } from "../../lib/contracts/image-name";
-import type * as Builders from "../../lib/mesos/workloads/images/lookup/local-builders";
-import type * as Registry from "../../lib/mesos/workloads/images/lookup/registry";
-import type * as Requests from "../../lib/mesos/workloads/images/lookup/requests";
+import type * as Builders from "../../lib/contracts/lookup/local-builders";
+import type * as Registry from "../../lib/contracts/lookup/registry";
+import type * as Requests from "../../lib/contracts/lookup/requests";
 import type { Pulled } from "./pull/new-digests";
 import type { Change } from "./summary/changes";
 
@@ -53,12 +53,10 @@ function declaredDatabase(changes: readonly Change[], name: string, cluster?: st
 export function askForMajors(images: readonly string[]): (string | undefined)[] {
   const { env } = process;
   if (env.CDKTF_MESOS_IMAGE_LOOKUP === "off") return [];
-  const { askRegistry } = require("../../lib/mesos/workloads/images/lookup/registry") as typeof Registry;
-  const { converse } = require("../../lib/mesos/workloads/images/lookup/requests") as typeof Requests;
-  const { storedLogin } =
-    require("../../lib/mesos/workloads/images/lookup/local-builders") as typeof Builders;
-  const questions = images.map((image) =>
-    askRegistry(parseImageName(image), (host) => storedLogin(host, env)),
-  );
+  const { askRegistry } = require("../../lib/contracts/lookup/registry") as typeof Registry;
+  const { converse } = require("../../lib/contracts/lookup/requests") as typeof Requests;
+  const { storedLogins } = require("../../lib/contracts/lookup/local-builders") as typeof Builders;
+  const loginFor = storedLogins(env);
+  const questions = images.map((image) => askRegistry(parseImageName(image), loginFor));
   return converse(questions, env).map(({ postgresMajor }) => postgresMajor);
 }

@@ -28,6 +28,7 @@ export interface Template {
   readonly variable?: Readonly<Record<string, { readonly default?: unknown }>>;
   readonly locals?: Block;
   readonly resource?: Blocks;
+  readonly module?: Block;
   /** Data sources. */
   readonly data?: Blocks;
   readonly output?: Readonly<Record<string, { readonly value?: unknown }>>;

@@ -13,4 +13,6 @@ export const EXIT_CODES = {
   unfitHost: 84,
   /** `volumes`: another stack has taken the volume over, so it was not released. */
   takenVolume: 85,
+  /** The step `check-downloads`: a program has no source, and no machine has our scripts yet. */
+  missingDownload: 86,
 } as const;

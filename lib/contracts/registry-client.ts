@@ -12,6 +12,8 @@ export interface Request {
   /** Whether its method is HEAD instead of GET. */
   readonly isHead?: boolean;
   readonly onlyIpv4?: boolean;
+  /** Whether the body of its answer has one character for each byte (latin1), instead of UTF-8 text. */
+  readonly isBinary?: boolean;
 }
 
 /** The last answer to a request. */
@@ -22,6 +24,8 @@ export interface Answer {
   readonly body: string;
   /** Its `Content-Type`, without parameters. */
   readonly type?: string;
+  /** Its `Docker-Content-Digest`. */
+  readonly digest?: string;
   /** The URL that gave it, which differs from that of the request after a redirect. */
   readonly url?: string;
   /** The reason why there is no answer, as a clause. */
@@ -66,6 +70,8 @@ export class RegistryClient {
   public readonly authorizations = new Map<string, string>();
   /** The URL at which it last asked for a file: that of the request, or one at another registry that wanted a login. */
   public location = "";
+  /** Whether it has asked the registry with a login, or with a token for one. */
+  public hasLoggedIn = false;
 
   constructor(
     private readonly repository: string,
@@ -99,6 +105,7 @@ export class RegistryClient {
     if (tokens !== undefined)
       return yield* this.askWithToken(request, { url: tokens, headers: login ? [basic] : [] });
     this.authorizations.set(originOf(url), basic);
+    this.hasLoggedIn = true;
     return yield* this.ask(request);
   }
 
@@ -113,6 +120,7 @@ export class RegistryClient {
     // The server of tokens refuses on behalf of its registry.
     if (answer.status !== 200) return { ...answer, url: request.url };
     this.authorizations.set(originOf(request.url), `Authorization: Bearer ${tokenIn(answer.body)}`);
+    this.hasLoggedIn = forToken.headers.length > 0;
     return yield* this.ask(request);
   }
 

@@ -1,4 +1,5 @@
 /** The steps that provisioners run where Terraform runs, with their inputs. `client/cluster/steps` has their code. */
+import type { ArtifactRoutes } from "./artifact-route";
 import type { DeployStepInputs, MountedUploads } from "./deploy-steps";
 import type { EcrRepository, ImageBuild } from "./image-build";
 import type { DeclaredAccess, StepAccess } from "./step-access";
@@ -25,6 +26,17 @@ interface OnMachine {
 export interface StepInputs extends DeployStepInputs {
   /** `others` are the keys that only some hosts or the bastion have. */
   "check-private-key": { readonly file: string; readonly others?: readonly string[] };
+  /** Only the first deploy of a cluster creates the resource with this step. Commands know that deploy by it. */
+  "check-downloads": {
+    /** Construct path of the cluster. */
+    readonly path: string;
+    /** False if the cluster is older than that resource. */
+    readonly isNew: boolean;
+    /** The sources of the programs to look up. */
+    readonly routes: Partial<Omit<ArtifactRoutes, "zooKeeper">>;
+    /** Code names of the systems whose packages the machines may install. */
+    readonly codenames: readonly string[];
+  };
   "generate-secret": { readonly file: string; readonly isNeeded: boolean; readonly recordId: string };
   "report-secret": { readonly file: string };
   /** The secret is derived from the SSH key. */

@@ -17,7 +17,7 @@ const DEBIAN: Publishers = { aws: "136693071363" };
 export class MachineImage {
   /** Ubuntu 24.04 LTS: the newest image from Canonical when a machine is created. */
   public static ubuntu2404(): MachineImage {
-    return new MachineImage("ubuntu", (scope) =>
+    return new MachineImage("ubuntu", "noble", (scope) =>
       lookUp(scope, CANONICAL, "ubuntu/images/hvm-ssd-gp3/ubuntu-noble-24.04-amd64-server-*"),
     );
   }
@@ -26,6 +26,7 @@ export class MachineImage {
   public static ubuntu2604(): MachineImage {
     return new MachineImage(
       "ubuntu",
+      "resolute",
       (scope) => lookUp(scope, CANONICAL, "ubuntu/images/hvm-ssd-gp3/ubuntu-resolute-26.04-amd64-server-*"),
       false,
     );
@@ -36,7 +37,7 @@ export class MachineImage {
    * your account and use `fromId`.
    */
   public static debian12(): MachineImage {
-    return new MachineImage("admin", (scope) => lookUp(scope, DEBIAN, "debian-12-amd64-*"));
+    return new MachineImage("admin", "bookworm", (scope) => lookUp(scope, DEBIAN, "debian-12-amd64-*"));
   }
 
   /**
@@ -44,7 +45,7 @@ export class MachineImage {
    * your account and use `fromId`.
    */
   public static debian13(): MachineImage {
-    return new MachineImage("admin", (scope) => lookUp(scope, DEBIAN, "debian-13-amd64-*"));
+    return new MachineImage("admin", "trixie", (scope) => lookUp(scope, DEBIAN, "debian-13-amd64-*"));
   }
 
   /**
@@ -58,12 +59,18 @@ export class MachineImage {
       validateIdentifier(scope, "image", imageId);
       return imageId;
     };
-    return new MachineImage(sshUser, idOf, false);
+    return new MachineImage(sshUser, undefined, idOf, false);
   }
 
   private constructor(
     /** The user that logs in by key and may use sudo. */
     public readonly sshUser: string,
+    /**
+     * Code name of its system; undefined for an image of the user.
+     *
+     * @internal
+     */
+    public readonly _codename: string | undefined,
     // With a member named `resolve`, cdktf would take it for a token.
     private readonly idOf: (scope: Construct) => string,
     /**

@@ -59,8 +59,9 @@ export function scriptCause(
   const aftermath = events.flatMap((one) => one.aftermath ?? []);
   const cluster =
     hasSeveralClusters && role?.cluster !== undefined ? ` --cluster ${shellWord(role.cluster)}` : "";
-  const step = isRemoval ? role?.delete : role?.create;
   const { exitCode, details } = endOf(lines, detail);
+  if (exitCode === EXIT_CODES.missingDownload) return { text: "a download does not exist", details: lines };
+  const step = isRemoval ? role?.delete : role?.create;
   const isUnfit = exitCode === EXIT_CODES.unfitHost;
   return {
     names: [

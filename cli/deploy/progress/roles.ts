@@ -170,6 +170,7 @@ function partRole(path: string, hasHosts: boolean): Role | undefined {
   if (path === "Join/NodeJs/Update") return { kind: "cluster", name: "cluster", create: "installing Node" };
   if (path === "Claim" || path === "SamePrivateKey")
     return { kind: "cluster", name: "cluster", create: "checking the masters" };
+  if (path === "Reachable") return { kind: "cluster", name: "cluster", create: "looking up the downloads" };
   if (path === "Launcher/AgentCheck")
     return { kind: "cluster", name: "cluster", create: "checking the agents" };
   if (path === "Launcher/Release") return { kind: "cluster", name: "cluster" };

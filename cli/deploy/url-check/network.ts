@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { sshArgs } from "../../../client/cluster/ssh/ssh-args";
 import { givenUrl } from "../../../client/terminal/cluster-url";
-import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
+import { isSimulation } from "../../../lib/contracts/simulated-shell";
 
 /** Environment variable that turns the check off, with the value `off`. */
 export const CHECK_VARIABLE = "CDKTF_MESOS_URL_CHECK";
@@ -46,9 +46,7 @@ export interface Network {
 export function allowedNetwork(signal?: AbortSignal): Network | undefined {
   const { env } = process;
   if (env[CHECK_VARIABLE] === "off") return undefined;
-  // the command `provider` sets only the second
-  if (!env[SIMULATED_VARIABLE] && !env.TF_REATTACH_PROVIDERS)
-    return { request: (url, options = []) => curl(url, options, signal), lookUp };
+  if (!isSimulation(env)) return { request: (url, options = []) => curl(url, options, signal), lookUp };
   const front = /^http:\/\/(127\.0\.0\.1:\d+)$/.exec(givenUrl() ?? "")?.[1];
   if (front === undefined) return undefined;
   return {

@@ -5,6 +5,7 @@ import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { checkHostKeys } from "./connect";
 import { checkData } from "./check-data";
+import { checkDownloads } from "./check-downloads";
 import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
@@ -38,6 +39,7 @@ const STEPS: {
   "remove-launcher": removeLauncher,
   "remove-task": removeTask,
   "check-data": checkData,
+  "check-downloads": checkDownloads,
   "check-private-key": checkPrivateKey,
   "generate-secret": generateSecret,
   "report-secret": reportSecret,

@@ -34,7 +34,12 @@ describe("the roles of resources", () => {
       "agent-1": agent,
       "agent-2": agent,
       "agent-big-1": [...agent, "setting up volumes"].sort(),
-      cluster: ["checking the agents", "installing Node", "waiting for all machines"],
+      cluster: [
+        "checking the agents",
+        "installing Node",
+        "looking up the downloads",
+        "waiting for all machines",
+      ],
       web: ["preparing the image", "starting", "stopping"],
       migrate: ["installing the job", "running the job", "stopping"],
     });

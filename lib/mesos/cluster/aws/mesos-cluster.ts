@@ -31,9 +31,11 @@ import {
   validateRuleId,
 } from "../../access/firewall/firewall";
 import { savedArtifacts } from "../common/artifact-upload";
+import { downloadCheck } from "../common/download-check";
 import { Join } from "../common/join";
 import { zooKeeperUrl } from "../common/master-addresses";
 import { Nodes } from "./nodes";
+import { OfferedTypes } from "./offered-types";
 import { Outbound } from "../../access/firewall/outbound";
 import { usableRegistryAuth } from "../common/registry-auth";
 import { ImportedCluster, type MesosClusterAttributes } from "../imported/imported-cluster";
@@ -182,9 +184,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const { groupIds } = this.#firewall;
     keepPathOfNamed(this, "cluster", props.clusterName);
     keepNameAndRange(this, props.clusterName, plan.weave.ipRange);
-    const checks = createChecks(this, options, plan, this.#firewall);
+    const [types, ...checks] = createChecks(this, options, plan, this.#firewall);
     const [reachable, record] = checks;
-    this._nodes = new Nodes(this, { plan, options, securityGroupIds: groupIds, dependsOn: checks });
+    this._nodes = new Nodes(this, { plan, options, types, securityGroupIds: groupIds, dependsOn: checks });
     if (count > 0) this._nodes.addAgents("Agents", { instanceType: agentType, count, resources });
     const { masters, agents, agentAddresses } = this._nodes;
 
@@ -455,26 +457,29 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 }
 
-/** Creates what machines wait for: access to the internet, and the checks that the cluster is the only one of its name and has its number of masters. */
+/** Creates what machines wait for: access to the internet, and the checks of the cluster's downloads, name, instance types and number of masters. */
 function createChecks(
   cluster: Construct,
   props: MesosClusterProps,
   plan: ClusterPlan,
   { rules }: Firewall,
-): [reachable: TerraformData, record: TerraformData] {
+): [types: OfferedTypes, reachable: TerraformData, record: TerraformData] {
   const { clusterName, network, registryAuth, allowSameName = false } = props;
   // Security groups must not wait for these: Terraform would pass their `create_before_destroy` on to the user's resources.
   const given = givenDependencies(cluster, props.dependsOn);
+  const codename = plan.image._codename;
   const reachable = new TerraformData(cluster, "Reachable", {
     dependsOn: [...rules, ...ownDependencies(cluster, network.internetAccess), ...given],
     lifecycle: registryAuth === undefined ? undefined : usableRegistryAuth(cluster, registryAuth),
+    provisioners: [downloadCheck(cluster, props, { codename, hasOwnImage: codename === undefined })],
   });
-  if (!allowSameName) refuseSameName(cluster, clusterName, reachable);
-  const { record } = new MasterCount(cluster, "MasterCount", {
+  const mayBeNew = allowSameName ? "true" : refuseSameName(cluster, clusterName, reachable);
+  const masterCount = new MasterCount(cluster, "MasterCount", {
     clusterName,
     vpcId: network.vpcId,
     masterCount: plan.places.length,
     addresses: plan.masterAddresses,
   });
-  return [reachable, record];
+  const types = new OfferedTypes(cluster, "Offered-Types", { network, masterCount, mayBeNew });
+  return [types, reachable, masterCount.record];
 }

@@ -19,6 +19,7 @@ import type { MesosClusterProps } from "./cluster-props";
 import { NodeInstanceProfile } from "./instance-profile";
 import { quorum } from "../common/master-addresses";
 import { Masters } from "./masters";
+import type { OfferedTypes } from "./offered-types";
 import { ScalingGroup } from "./scaling-group";
 import type { ScalingGroupConfig } from "./scaling-group-config";
 import { TaskLogs } from "./task-logs";
@@ -27,6 +28,7 @@ import { TaskLogs } from "./task-logs";
 export interface NodesProps {
   readonly plan: ClusterPlan;
   readonly options: MesosClusterProps;
+  readonly types: OfferedTypes;
   readonly securityGroupIds: Readonly<Record<Role, string>>;
   /** Resources that must exist before a machine boots. */
   readonly dependsOn: ITerraformDependable[];
@@ -109,6 +111,7 @@ export class Nodes {
       ...this.agentSettings(mesosResources(resources, group)),
       ...(spot === true && { NODE_SPOT: "true" }),
     };
+    this.props.types.checkAgents(kind, group);
     const { hosts, members, machines } = new Agents(groupScope(this.cluster, id), id, {
       ...this.agentProps,
       ...kind,
@@ -140,6 +143,8 @@ export class Nodes {
           "to avoid that, build an image with: npx cdktf-mesos image",
       );
     }
+    // AWS may start even a single machine in any of the subnets.
+    this.props.types.checkAgents({ ...kind, count: Infinity }, id);
     const part = `agent-${id.toLowerCase()}`;
     const [groupName, secretName] = [`${clusterName}-${part}`, `${clusterName}/${part}`];
     const settings = () => ({
@@ -197,6 +202,7 @@ export class Nodes {
       ? this.agentSettings(mesosResources(masterResources))
       : nodeSettings(options.clusterName, plan);
     const isDefault = options.masterType === undefined;
+    this.props.types.checkMasters({ instanceType: type, count: places.length });
     return new Masters(this.cluster, "Masters", {
       ...shared,
       securityGroupId: securityGroupIds.masters,

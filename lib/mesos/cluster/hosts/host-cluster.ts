@@ -240,11 +240,12 @@ export class HostCluster extends Construct implements IMesosCluster {
     });
   }
 
-  #createGuard({ clusterName, gone = [] }: HostClusterProps): MasterGuard {
+  #createGuard(props: HostClusterProps): MasterGuard {
+    const { clusterName, gone = [] } = props;
     const { masters, ssh } = this.#plan;
     const { record } = new MasterCount(this, "MasterCount", { clusterName, masterCount: masters.length });
     const left = masters.filter(({ name }) => !gone.includes(name)).map(({ machine }) => machine);
-    return new MasterGuard(this, { clusterName, ssh, masters: left, oldest: record });
+    return new MasterGuard(this, { clusterName, ssh, masters: left, oldest: record, sources: props });
   }
 
   #protect({ forget, clusterSecret }: HostClusterProps, guard: MasterGuard, join: Join): void {

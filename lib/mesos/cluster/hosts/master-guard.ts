@@ -8,6 +8,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { localStep, stepAccess, stepCondition } from "../../ssh/step";
 import { markNewCluster } from "../../../private/new-cluster-mark";
+import { downloadCheck, type Sources } from "../common/download-check";
 import { passwordHashFile } from "../common/generated-secret";
 import type { Join } from "../common/join";
 
@@ -19,6 +20,8 @@ export interface MasterGuardProps {
   readonly masters: readonly MesosHost[];
   /** A resource without triggers that the state has in every format. */
   readonly oldest: TerraformData;
+  /** The properties of the cluster that say where its programs come from. */
+  readonly sources: Sources;
 }
 
 /** Stops an apply without the state or the passwords of a live cluster, and has the masters keep its secret. */
@@ -36,6 +39,7 @@ export class MasterGuard {
     const claim = new TerraformData(cluster, "Claim", {
       dependsOn: [props.oldest],
       provisioners: [
+        downloadCheck(cluster, props.sources, { areNew: this.isNew }),
         localStep(cluster, "claim-masters", { ...this.onMasters, isNew: stepCondition(this.isNew) }),
       ],
     });

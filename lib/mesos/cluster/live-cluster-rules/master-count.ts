@@ -41,11 +41,14 @@ const MOST_MASTERS = 5;
 export class MasterCount extends Construct {
   /** Record of the number. Resources that depend on it are also checked in a plan with `-target`. */
   public readonly record: TerraformData;
+  /** Condition that is true in the plans of `add-masters`; undefined if it cannot run. */
+  public readonly isGrowing?: string;
 
   constructor(scope: Construct, id: string, props: MasterCountProps) {
     super(scope, id);
     const { masterCount, vpcId } = props;
     const isGrowing = masterCount === 3 ? growing(this, props.clusterName) : undefined;
+    this.isGrowing = isGrowing;
     this.record = new TerraformData(this, "Record", {
       input: { master_count: masterCount },
       lifecycle:

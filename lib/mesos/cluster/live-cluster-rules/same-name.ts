@@ -23,8 +23,9 @@ export function namesakes(scope: Construct, id: string, clusterName: string): st
  * a new resource contains what AWS reports today.
  *
  * @param first resource without an input that the state has in every format, and that is created before the machines
+ * @returns condition, in Terraform's language, that no cluster of this name runs, not even this one
  */
-export function refuseSameName(cluster: Construct, clusterName: string, first: TerraformData): void {
+export function refuseSameName(cluster: Construct, clusterName: string, first: TerraformData): string {
   const found = namesakes(cluster, "Same-Name", clusterName);
   first.addOverride("input", `\${length(${found}) == 0 ? null : join(", ", ${found})}`);
   const errorMessage =
@@ -34,4 +35,5 @@ export function refuseSameName(cluster: Construct, clusterName: string, first: T
     "another cluster, set another 'clusterName', or 'allowSameName'.";
   ignoreChanges(first, "input");
   addCheck(first, "postcondition", "self.input == null", errorMessage);
+  return `length(${found}) == 0`;
 }

@@ -30,6 +30,7 @@ export const DATA_SOURCES: Readonly<Record<string, DataSource>> = {
   aws_ebs_volume: volume,
   aws_ebs_volumes: volumes,
   aws_ec2_instance_type: instanceType,
+  aws_ec2_instance_type_offerings: typeOfferings,
   aws_instances: instances,
   aws_network_interfaces: networkInterfaces,
   aws_partition: partition,
@@ -162,5 +163,27 @@ function instanceType(config: Fields): Computed {
     hypervisor: "nitro",
     maximum_network_interfaces: 3,
     maximum_ipv4_addresses_per_interface: 12,
+  };
+}
+
+/** Type of an object that takes an offering away. Its id is like `t3.small eu-west-1a`. */
+export const WITHDRAWN_OFFERING = "withdrawn_offering";
+
+/**
+ * Every instance type is offered, unless a test has withdrawn it. An existing network may be in any zone that a real region can have.
+ *
+ * @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/data-sources/ec2_instance_type_offerings
+ */
+function typeOfferings(config: Fields, settings: Settings, cloud: Cloud): Computed {
+  const region = regionOf(config, settings);
+  const offerings = (filters(config)["instance-type"] ?? [])
+    .flatMap((type) => [..."abcdef"].map((letter) => ({ type, zone: region + letter })))
+    .filter(({ type, zone }) => cloud.get(WITHDRAWN_OFFERING, `${type} ${zone}`) === undefined);
+  return {
+    id: region,
+    region,
+    instance_types: offerings.map(({ type }) => type),
+    locations: offerings.map(({ zone }) => zone),
+    location_types: offerings.map(() => "availability-zone"),
   };
 }

@@ -16,11 +16,11 @@ import {
   textOf,
   unread,
   withPostgresMajor,
-} from "./image-configuration";
+} from "../../../../contracts/lookup/image-configuration";
 import { fullName, parseImageName } from "../../../../contracts/image-name";
-import { storedImages, storedLogin } from "./local-builders";
-import { askRegistry } from "./registry";
-import { converse } from "./requests";
+import { storedImages, storedLogins } from "../../../../contracts/lookup/local-builders";
+import { askRegistry } from "../../../../contracts/lookup/registry";
+import { converse } from "../../../../contracts/lookup/requests";
 
 /** The file of a project with the results of all lookups. */
 export const RECORD_FILE = "compose-images.json";
@@ -150,11 +150,7 @@ export class ImageCatalog {
     const names = all.filter((name) => !images.has(name));
     const registryOf = (name: string) => parseImageName(name).registry;
     const asked = names.filter((name) => !registries.has(registryOf(name)));
-    const logins = new Map<string, string | undefined>();
-    const loginFor = (registry: string) => {
-      if (!logins.has(registry)) logins.set(registry, storedLogin(registry, this.env));
-      return logins.get(registry);
-    };
+    const loginFor = storedLogins(this.env);
     const answers = converse(
       asked.map((name) => askRegistry(parseImageName(name), loginFor)),
       this.env,

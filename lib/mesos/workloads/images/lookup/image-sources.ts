@@ -1,7 +1,12 @@
 /** The configuration of an image, also of one that is yet to be built. */
 import type { DockerfileImage } from "../dockerfile";
 import type { ImageCatalog } from "./image-catalog";
-import { configurationOf, type ImageConfiguration, unread, withPostgresMajor } from "./image-configuration";
+import {
+  configurationOf,
+  type ImageConfiguration,
+  unread,
+  withPostgresMajor,
+} from "../../../../contracts/lookup/image-configuration";
 
 /** The name of an image, or its Dockerfile; `undefined` for a Dockerfile that cannot be read. */
 export type ImageSource = string | DockerfileImage | undefined;

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Answer, Dialogue, Request } from "../../../../contracts/registry-client";
+import type { Answer, Dialogue, Request } from "../registry-client";
 
 export type { Answer, Dialogue, Request };
 
@@ -64,7 +64,7 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
       ]),
     );
     const isOldCurl = ends.size === 0 && signal === null;
-    return requests.map((_, index) => {
+    return requests.map(({ isBinary }, index) => {
       const [status, code = "", url] = ends.get(index) ?? [];
       if (!Number(status) || Number(code)) return failure(code, isOldCurl);
       const challenges = readLimited(join(cwd, `head-${index}`)).match(/^www-authenticate:.*/gim) ?? [];
@@ -72,7 +72,7 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
         status: Number(status),
         url,
         challenge: challenges.join("\n"),
-        body: readLimited(join(cwd, `body-${index}`)),
+        body: readLimited(join(cwd, `body-${index}`), isBinary),
       };
     });
   } finally {
@@ -86,7 +86,7 @@ function failure(code: string, isOldCurl: boolean): Answer {
   return { status: 0, challenge: "", body: "", problem: PROBLEMS[code] ?? silence, isSilent };
 }
 
-function optionsOf({ url, headers, onlyIpv4 }: Request, index: number): string {
+function optionsOf({ url, headers, isHead, onlyIpv4 }: Request, index: number): string {
   const options = [
     ["url", url],
     ...headers.map((header) => ["header", header]),
@@ -102,13 +102,14 @@ function optionsOf({ url, headers, onlyIpv4 }: Request, index: number): string {
   return [
     "location",
     "globoff",
+    ...(isHead ? ["head"] : []),
     ...(onlyIpv4 ? ["ipv4"] : []),
     ...options.map(([name, value]) => `${name} = ${JSON.stringify(value)}`),
   ].join("\n");
 }
 
 /** Before 8.4, curl does not limit an answer that comes without its length. */
-function readLimited(file: string): string {
+function readLimited(file: string, isBinary = false): string {
   const size = fs.statSync(file, { throwIfNoEntry: false })?.size ?? Infinity;
-  return size > MOST_BYTES ? "" : fs.readFileSync(file, "utf8");
+  return size > MOST_BYTES ? "" : fs.readFileSync(file, isBinary ? "latin1" : "utf8");
 }

@@ -1,5 +1,5 @@
-import { objectOf, parsed } from "../../../../contracts/attempt";
-import { volumePaths } from "../../../../contracts/image-settings";
+import { objectOf, parsed } from "../attempt";
+import { volumePaths } from "../image-settings";
 
 /** The parts of an image's configuration that the plan needs. They include no other variable than `PG_MAJOR`, because those may be secret. */
 export interface ImageConfiguration {

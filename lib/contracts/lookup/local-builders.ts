@@ -2,10 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
-import { objectOf } from "../../../../contracts/attempt";
-import { readJson } from "../../../../contracts/text-file";
+import { objectOf } from "../attempt";
+import { readJson } from "../text-file";
 import { type ImageConfiguration, parseObject, readConfiguration, textOf } from "./image-configuration";
-import { DOCKER_HUB, registryOf } from "../../../../contracts/image-name";
+import { DOCKER_HUB, registryOf } from "../image-name";
 
 /** Time limit for a credential helper, which may ask the user. */
 const HELPER_MS = 20_000;
@@ -13,8 +13,16 @@ const HELPER_MS = 20_000;
 /** Time limit for all questions to one builder. */
 const STORE_MS = 3000;
 
-/** The login for a registry, as `USER:PASSWORD` in base64. */
-export function storedLogin(registry: string, env: NodeJS.ProcessEnv): string | undefined {
+/** Gives the login for a registry, as `USER:PASSWORD` in base64. It asks a credential helper only once for each. */
+export function storedLogins(env: NodeJS.ProcessEnv): (registry: string) => string | undefined {
+  const logins = new Map<string, string | undefined>();
+  return (registry) => {
+    if (!logins.has(registry)) logins.set(registry, storedLogin(registry, env));
+    return logins.get(registry);
+  };
+}
+
+function storedLogin(registry: string, env: NodeJS.ProcessEnv): string | undefined {
   const home = env.HOME ?? homedir();
   const files = [
     join(env.DOCKER_CONFIG ?? join(home, ".docker"), "config.json"),

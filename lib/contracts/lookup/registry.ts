@@ -1,7 +1,7 @@
-/** Asks a registry for the configuration of an image. It downloads no layers. */
-import { objectOf } from "../../../../contracts/attempt";
-import { type Variant, variantOf } from "../../../../contracts/image-manifest";
-import { type Answer, type Dialogue, RegistryClient } from "../../../../contracts/registry-client";
+/** Asks a registry for the configuration of an image, or whether it has one. It downloads no layers. */
+import { objectOf } from "../attempt";
+import { type Variant, variantOf } from "../image-manifest";
+import { type Answer, type Dialogue, RegistryClient } from "../registry-client";
 import {
   type ImageConfiguration,
   parseObject,
@@ -9,7 +9,7 @@ import {
   textOf,
   unread,
 } from "./image-configuration";
-import { type ImageName, registryOf, repositoryUrl } from "../../../../contracts/image-name";
+import { type ImageName, registryOf, repositoryUrl } from "../image-name";
 
 const FORMATS = [
   "application/vnd.docker.distribution.manifest.v2+json",
@@ -28,13 +28,36 @@ const REFUSALS: Readonly<Record<number, string>> = {
 
 const NO_IMAGE = "the registry's answer is no image for linux/amd64";
 
-/** @param loginFor gives `USER:PASSWORD` in base64. It may open a keychain, so it is only called after a refusal */
-export function* askRegistry(
+/** Gives `USER:PASSWORD` in base64. It may open a keychain, so it is only called after a refusal. */
+type LoginFor = (registry: string) => string | undefined;
+
+function clientOf({ repository }: ImageName, loginFor: LoginFor): RegistryClient {
+  return new RegistryClient(repository, { find: (host) => loginFor(registryOf(host)), arePersonal: true });
+}
+
+/**
+ * Asks for the manifest of an image with HEAD, which does not count against Docker Hub's limit.
+ *
+ * @returns the status of the last answer, or 0 without one
+ */
+export function* askForStatus(
   image: ImageName,
-  loginFor: (registry: string) => string | undefined,
-): Dialogue<ImageConfiguration> {
-  const find = (host: string) => loginFor(registryOf(host));
-  const client = new RegistryClient(image.repository, { find, arePersonal: true });
+  loginFor: LoginFor,
+): Dialogue<{ readonly status: number; readonly hasLoggedIn: boolean }> {
+  const client = clientOf(image, loginFor);
+  const url = `${repositoryUrl(image)}/manifests/${image.reference}`;
+  // A registry may answer 404 for an image in a format that the request does not accept.
+  const { status } = yield* client.get({
+    url,
+    headers: [`Accept: ${FORMATS.join(", ")}, */*`],
+    isHead: true,
+  });
+  return { status, hasLoggedIn: client.hasLoggedIn };
+}
+
+/** Reads the configuration of an image's variant for our agents. */
+export function* askRegistry(image: ImageName, loginFor: LoginFor): Dialogue<ImageConfiguration> {
+  const client = clientOf(image, loginFor);
   const headers = [`Accept: ${FORMATS.join(", ")}`];
   const get = (path: string) => withIpv4(client.get({ url: `${repositoryUrl(image)}/${path}`, headers }));
   function* getPart(kind: string, descriptor: unknown): Dialogue<Answer> {
