@@ -157,6 +157,17 @@ describe("the curl of an agent", () => {
       expect(await pulled(digest)).toEqual(withDigest(digest));
     });
 
+    it("asks for a tag with HEAD, and gets its index only when that has changed", async () => {
+      await askedForPull("latest");
+      expect(await askedForPull("latest")).toEqual([digest]);
+      const next = image("amd64", "docker");
+      const index = registry.store({ manifests: [next] }, `${OCI}.index.v1+json`, "latest");
+
+      expect(await askedForPull("latest")).toEqual([next.digest]);
+      expect(registry.methods).toEqual(["HEAD", "GET", "HEAD", "HEAD", "GET"]);
+      expect(await pulled(index)).toEqual(withDigest(next.digest));
+    });
+
     it("keeps the digest of a manifest that ends with a line break", async () => {
       const own = registry.store('{"annotations":{"by":"Zoë"}}\n', `${OCI}.manifest.v1+json`, "ending");
 

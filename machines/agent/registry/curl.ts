@@ -63,6 +63,7 @@ function lastAnswer(text: string): Answer {
   return {
     status: Number(/^\S+ (\d+)/.exec(head)?.[1] ?? 0),
     type: /^content-type: *([^;\s]*)/im.exec(head)?.[1],
+    digest: /^docker-content-digest: *(sha256:[0-9a-f]{64})\s/im.exec(head)?.[1],
     challenge: (head.match(/^www-authenticate:.*/gim) ?? []).join("\n"),
     body: text.slice(heads.length),
   };

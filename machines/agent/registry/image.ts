@@ -54,10 +54,7 @@ const isOldest = ({ type = "" }: Part): boolean => type.startsWith(`${DOCKER}.v1
 
 /** The manifest for this machine, as Mesos must get it. The newer formats differ from Docker's in their types only. */
 export function manifestFor(source: Source, name: string): Required<Part> {
-  const get = (one: string): Part => {
-    const body = source.kept?.read(one);
-    return body === undefined ? source.get("manifests", one, ACCEPT) : { type: MANIFEST, body };
-  };
+  const get = (one: string): Part => keptManifest(source, one) ?? source.get("manifests", one, ACCEPT);
   const first = get(name);
   const variant = variantIn(first);
   const part = variant === undefined ? first : get(variant);
@@ -92,11 +89,28 @@ export function configurationFor(source: Source, name: string): string {
   return withSettings(configuration, pin && `sha256:${pin}`);
 }
 
-/** The digest of the variant for this machine, which a task reports too. It downloads no layers. */
-export function currentDigest(source: Source, tag: string): Found {
-  const part = source.get("manifests", tag, ACCEPT);
+/**
+ * The digest of the variant for this machine, which a task reports too. It gets only a manifest that it has not seen yet, because GET
+ * counts against Docker Hub's limit.
+ *
+ * @param head gives the digest that a registry names in its answer to HEAD, if it does
+ */
+export function currentDigest(
+  source: Source,
+  tag: string,
+  head: (accept: string) => string | undefined,
+): Found {
+  const part = keptManifest(source, head(ACCEPT) ?? tag) ?? source.get("manifests", tag, ACCEPT);
   if (isOldest(part)) return { problem: "the image has Docker's oldest format", isOldestFormat: true };
+  source.kept?.write(part.body);
   return { digest: variantIn(part) ?? digestOf(part.body) };
+}
+
+/** A manifest or an index that this agent has kept. */
+function keptManifest({ kept }: Source, digest: string): Part | undefined {
+  const body = kept?.read(digest);
+  if (body === undefined) return undefined;
+  return { type: "manifests" in (JSON.parse(body) as object) ? INDEXES[0] : MANIFEST, body };
 }
 
 /** The digest of the variant for this machine; undefined if the part is no index. */

@@ -87,7 +87,7 @@ const reasonOf = (error: unknown): string => (error as Error).message.replaceAll
 
 function found(): Found {
   try {
-    return currentDigest(registry, name);
+    return currentDigest(registry, name, (accept) => request(`manifests/${name}`, [accept], true).digest);
   } catch (error) {
     return { problem: reasonOf(error).slice(0, 500) };
   }
