@@ -257,7 +257,7 @@ export default tseslint.config(
   ...Object.entries({ "*.ts": "\\./", "*/*.ts": "\\.\\.?/\\w" }).map(([files, own]) => ({
     files: [`lib/contracts/${files}`],
     rules: launcherImports({
-      regex: `^(?!${own}|(?:child_process|crypto|fs|os|path)$)`,
+      regex: `^(?!${own}|node:(?:child_process|crypto|fs|os|path)$)`,
       message: "commands and machines load lib/contracts without the rest of the library",
     }),
   })),
