@@ -34,6 +34,10 @@ const STEP_SCRIPTS = {
     ),
     "client/cluster/bin/update-node-js",
   ],
+  "inspect-artifacts": [
+    "lib/machine/rootfs/common/opt/cdktf-mesos/lib/identity.sh",
+    "client/cluster/bin/inspect-artifacts",
+  ],
   "correct-host": [
     "cli/migration/bin/prepare-removal",
     "lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",

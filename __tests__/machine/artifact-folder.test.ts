@@ -106,6 +106,8 @@ describe("a folder of artifacts", () => {
       { file: { source: pathOf(".deb") } },
       { file: { source: pathOf(".gz") } },
       { shell: { inline: expect.arrayContaining([expect.stringContaining("sha256sum --check")]) } },
+      { file: { destination: "/tmp/forget-identity" } },
+      { file: { destination: "/tmp/forget.sh" } },
       { shell: { script: expect.stringMatching(/prepare-image$/) } },
     ]);
   });

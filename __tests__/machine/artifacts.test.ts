@@ -9,13 +9,13 @@ const routes: { name: ArtifactName; route: ArtifactRoute }[] = artifacts.flatMap
 
 describe("the table of artifacts", () => {
   it("lists all programs that a node needs", () => {
-    expect(artifacts.map(([name]) => name)).toEqual(["mesos", "weaveImages", "zooKeeper"]);
+    expect(artifacts.map(([name]) => name)).toEqual(["mesos", "weaveImages", "zooKeeper", "node"]);
   });
 
   it.each(artifacts)(
     "pins %s, or leaves its version to the distribution",
     (_, { version, routes, licence }) => {
-      expect(licence).toBe("Apache-2.0");
+      expect(["Apache-2.0", "MIT"]).toContain(licence);
       expect(routes.length).toBeGreaterThan(0);
       expect(version !== undefined).toBe(routes.every(({ kind }) => kind !== "distribution"));
       expect(JSON.stringify(routes)).not.toMatch(/latest|master/);
@@ -23,9 +23,9 @@ describe("the table of artifacts", () => {
   );
 
   it("takes any supported version of Mesos from each source, as none is known to have a certain one", () => {
-    const versions = ARTIFACTS.mesos.routes.map((route) => route.kind === "apt" && route.version);
+    const versions = ARTIFACTS.mesos.routes.flatMap((route) => (route.kind === "apt" ? route.version : []));
 
-    expect(new Set(versions)).toEqual(new Set(["1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*"]));
+    expect(new Set(versions)).toEqual(new Set(["1.11.0-0.9.0* 1.11.0-0.8.0* 1.11.0-0.7.1*"]));
   });
 
   it.each(routes)("gets $name from a source that passes the checks for users' sources", ({ name, route }) => {

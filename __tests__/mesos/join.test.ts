@@ -90,6 +90,7 @@ describe("Join", () => {
             inline: [
               "set -eu",
               receiving(/( \$\{aws_instance\.Cluster_Agents_Agent\d_\w+\.private_ip\}){3}/),
+              expect.stringMatching(/Artifact_Lock_Record.* sudo tee \/etc\/cdktf-mesos\/artifacts\.lock /),
               'sudo /opt/cdktf-mesos/bin/join-node "$HOME/.cdktf-mesos/join.env"',
               "sudo /opt/cdktf-mesos/bin/node-status --wait 900",
             ],

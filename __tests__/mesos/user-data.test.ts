@@ -156,7 +156,7 @@ describe("user-data", () => {
     expect(file?.permissions).toBe("0644");
     expect(JSON.parse(file?.content ?? "")).toMatchObject({
       zooKeeper: [{ kind: "onImage" }],
-      mesos: Array(7).fill({ url: expect.stringMatching(/^https:\/\/mirror\.example\//) }),
+      mesos: Array(9).fill({ url: expect.stringMatching(/^https:\/\/mirror\.example\//) }),
     });
   });
 

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
 import { archiveParts, SECRET_CHARACTERS } from "../../lib/mesos/cluster/aws/group-files";
 import { archiveOf } from "../../lib/mesos/node/node-files";
 import { NodeSandbox } from "./node-sandbox";
@@ -29,6 +30,8 @@ describe("fetch-files", () => {
     sandbox.settings({ JOIN_SECRET: "demo/agent-burst" });
     sandbox.write(JOIN_NODE, readFileSync(shipped("mesos/cluster/aws/node/bin/fetch-files"), "utf8"));
     sandbox.relocate(JOIN_NODE, "/run/");
+    const SecretString = JSON.stringify({ lock: gzipSync("the lock").toString("base64") });
+    sandbox.write("run/cdktf-mesos-handed", JSON.stringify({ SecretString }));
     sandbox.write("opt/cdktf-mesos/lib/aws.sh", 'aws_json() { cat ~/"$(jq --raw-output .SecretId)"; }');
   });
 
@@ -46,6 +49,7 @@ describe("fetch-files", () => {
     expect(parts.map(({ length }) => length <= SECRET_CHARACTERS)).toEqual([true, true, true]);
     expect(await fetch(parts)).toEqual({ code: 0, stdout: "new joins with passwords\n", stderr: "" });
     expect(sandbox.read("opt/large")).toBe(large("new"));
+    expect(sandbox.read("etc/cdktf-mesos/artifacts.lock")).toBe("the lock");
   });
 
   it.each([

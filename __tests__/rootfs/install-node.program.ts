@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 
+import { CODENAMES } from "../../lib/contracts/artifact-route";
 import { NodeSandbox } from "./node-sandbox";
 
 const NOTES = "var/lib/cdktf-mesos/artifacts";
@@ -14,14 +15,14 @@ const APT = {
   keyUrl: "https://repo.example.com/key.asc",
   keyFingerprint: FINGERPRINT,
 };
-const DOWNLOAD = { kind: "download", url: "https://example.com/mesos.deb" };
+const CONTENT = "#!/bin/sh\n";
+const SHA256 = createHash("sha256").update(CONTENT).digest("hex");
+const UNPINNED = { kind: "download", url: "https://example.com/mesos.deb" };
+const DOWNLOAD = { ...UNPINNED, sha256: SHA256 };
 const UNPACK = "opt/cdktf-mesos/bin/unpack-image";
-const UNPACKS = 'install -D /bin/true "$2/home/weave/weaver"';
+const UNPACKS = 'install -D /bin/true "$2/home/weave/weaver" && echo sha256:1234';
 const ROUTES = {
-  weaveImages: [
-    { kind: "image", image: "avhost/weavedb:3.0.2" },
-    { kind: "image", image: "avhost/weave:3.0.2" },
-  ],
+  weaveImages: [{ kind: "image", image: "avhost/weave:3.0.2" }],
   mesos: [{ kind: "distribution", package: "mesos" }],
   zooKeeper: [{ kind: "distribution", package: "zookeeper" }],
 };
@@ -39,8 +40,10 @@ describe("install-node", () => {
     sandbox.write("usr/local/bin/x", "");
     sandbox.write("usr/sbin/dnsmasq", "");
     sandbox.command("node", "echo v18.19.0");
+    sandbox.write(`${NOTES}/node`, "download\n");
+    sandbox.program("opt/cdktf-mesos-node/node", "");
     routes({});
-    serve(DOWNLOAD.url, "#!/bin/sh\n");
+    serve(DOWNLOAD.url, CONTENT);
     sandbox.program(UNPACK, UNPACKS);
     sandbox.command("dpkg-query", "printf 'install ok installed '");
     sandbox.command("apt-get", "");
@@ -101,6 +104,7 @@ describe("install-node", () => {
     expect(installed()).toEqual([["--yes", "--no-install-recommends", "mesos", ...EXTRAS]]);
     expect(note("mesos")).toBe("distribution mesos\n");
     expect(note("weaveImages")).toBe("image avhost/weave:3.0.2\n");
+    expect(note("weaveImages.pin")).toBe("avhost/weave:3.0.2@sha256:1234\n");
     expect(existsSync(sandbox.path(NOTES, "zooKeeper"))).toBe(false);
     expect(sandbox.mode("opt/weave")).toBe("700");
     expect(sandbox.calls("docker")).toEqual([]);
@@ -111,15 +115,12 @@ describe("install-node", () => {
     expect(readlinkSync(sandbox.path("etc/systemd/system/mesos-master.service"))).toBe("/dev/null");
   });
 
-  it("installs the first version that a repository has, over HTTPS, when its key has expired", async () => {
-    const version = "1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*";
+  it("installs the first version that a repository has", async () => {
     key([FINGERPRINT, "e", "1790553600"]);
-    routes({ mesos: [APT, { kind: "apt", package: APT.package, url: APT.url, version }] });
+    routes({ mesos: [{ ...APT, version: "1.11.0-0.9.0* 1.11.0-0.8.0* 1.11.0-0.7.1*" }] });
     sandbox.command(
       "apt-get",
-      `cat ~/etc/apt/sources.list.d/cdktf-mesos.list >~/list 2>/dev/null && cp ~/list ~/used
-      if grep -qs signed-by ~/list; then echo 'W: GPG error: EXPKEYSIG'; exit 100; fi
-      [[ $* != *0.7.1* ]] || { echo "E: Version '1.11.0-0.7.1*' for 'aventer-mesos' was not found"; exit 100; }`,
+      `[[ $* != *0.9.0* ]] || { echo "E: Version '1.11.0-0.9.0*' for 'aventer-mesos' was not found"; exit 100; }`,
     );
 
     expect((await sandbox.node("install-node")).code).toBe(0);
@@ -127,18 +128,32 @@ describe("install-node", () => {
       installed()
         .flat()
         .filter((word) => word.startsWith(APT.package)),
-    ).toEqual(["0.7.1", "0.8.0"].map((end) => `aventer-mesos=1.11.0-${end}*`));
-    expect(sandbox.read("used")).toBe(
-      `deb [arch=amd64 trusted=yes check-valid-until=no] ${APT.url}/noble noble main\n`,
-    );
+    ).toEqual(["0.9.0", "0.8.0"].map((end) => `aventer-mesos=1.11.0-${end}*`));
   });
 
-  it("takes the package for another system from a source that names one", async () => {
-    routes({ mesos: [{ kind: "apt", package: APT.package, url: APT.url, codename: "jammy" }] });
-    sandbox.command("apt-get", "cp ~/etc/apt/sources.list.d/cdktf-mesos.list ~/used || true");
+  describe("a source without a key or a checksum", () => {
+    const KEYLESS = { kind: "apt", package: APT.package, url: APT.url };
 
-    expect((await sandbox.node("install-node")).code).toBe(0);
-    expect(sandbox.read("used")).toContain(`${APT.url}/jammy jammy main`);
+    it("comes after all others, whatever its place in the list", async () => {
+      routes({ mesos: [UNPINNED, KEYLESS, { kind: "distribution", package: "mesos" }] });
+
+      expect((await sandbox.node("install-node")).code).toBe(0);
+      expect(note("mesos")).toBe("distribution mesos\n");
+    });
+
+    it.each([UNPINNED, KEYLESS, { ...UNPINNED, url: "http://example.com/mesos.deb", allowUnverified: true }])(
+      "is left to the deploy, and the machine boots without Mesos: %j",
+      async (route) => {
+        routes({ mesos: [APT, route] });
+        sandbox.command("mesos-agent", "exit 127");
+
+        expect(await sandbox.node("install-node")).toMatchObject({ code: 0 });
+        expect(existsSync(sandbox.path(NOTES, "mesos"))).toBe(false);
+        expect(note("mesos.failures")).toMatch(/^apt https:\S+ aventer-mesos \(curl: .* 404\)\n$/);
+        expect(sandbox.calls("curl").flat()).not.toContain(route.url);
+        expect(installed().flat().join()).not.toMatch(/mesos/);
+      },
+    );
   });
 
   describe("with an upload of artifactFolder", () => {
@@ -164,14 +179,6 @@ describe("install-node", () => {
 
       expect(await refusal()).toMatch(/got artifactFolder \(it has no package for this system\)$/);
     });
-  });
-
-  it("trusts no repository over plain HTTP without a key", async () => {
-    routes({ mesos: [{ kind: "apt", package: APT.package, url: "http://repo.example.com/Ubuntu" }] });
-    sandbox.command("gpg", "");
-
-    expect(await refusal()).toContain("'artifacts.mesos' must name a way that works");
-    expect(installed().flat()).not.toContain(APT.package);
   });
 
   it("waits while another program has locked the indexes", async () => {
@@ -240,7 +247,15 @@ describe("install-node", () => {
 
       expect(installed()[0]).toEqual([
         ...["--yes", "--no-install-recommends", "curl", "jq", "ca-certificates", "iptables"],
-        ...["libapr1", "libcurl4", "libsasl2-modules", "libsvn1", "libunwind8", "systemd-resolved"],
+        ...[
+          "libapr1",
+          "libatomic1",
+          "libcurl4",
+          "libsasl2-modules",
+          "libsvn1",
+          "libunwind8",
+          "systemd-resolved",
+        ],
         ...["unattended-upgrades", "mesos", ...EXTRAS],
       ]);
     });
@@ -283,15 +298,12 @@ describe("install-node", () => {
   });
 
   describe("a download", () => {
-    const content = "#!/bin/sh\n";
-    const sha256 = createHash("sha256").update(content).digest("hex");
-
     it("stops the boot if its checksum is wrong, even if another source would work", async () => {
       const wanted = "0".repeat(64);
       routes({ mesos: [{ ...DOWNLOAD, sha256: wanted }, DOWNLOAD] });
 
       expect(await refusal()).toMatch(
-        new RegExp(`'artifacts.mesos' must.*https://example.com/mesos.deb; wanted ${wanted}, got ${sha256}`),
+        new RegExp(`'artifacts.mesos' must.*https://example.com/mesos.deb; wanted ${wanted}, got ${SHA256}`),
       );
       expect(installed()).toEqual([]);
       expect(existsSync(sandbox.path(NOTES, "mesos"))).toBe(false);
@@ -304,8 +316,8 @@ describe("install-node", () => {
       "over %s is accepted if its checksum matches, may redirect only to %s, and must not stall",
       async (scheme, redirects) => {
         const url = `${scheme}://example.com/mesos.deb`;
-        routes({ mesos: [{ ...DOWNLOAD, url, sha256 }] });
-        serve(url, content);
+        routes({ mesos: [{ ...DOWNLOAD, url }] });
+        serve(url, CONTENT);
 
         expect((await sandbox.node("install-node")).code).toBe(0);
 
@@ -315,26 +327,9 @@ describe("install-node", () => {
       },
     );
 
-    it("over plain HTTP without a checksum is not even asked for", async () => {
-      routes({ mesos: [{ ...DOWNLOAD, url: "http://example.com/mesos.deb" }] });
-      serve("http://example.com/mesos.deb", content);
-
-      expect(await refusal()).toMatch(
-        /'artifacts\.mesos' must.*http:\/\/example\.com\/mesos\.deb.*'sha256' or 'allowUnverified'/,
-      );
-      expect(sandbox.calls("curl")).toEqual([]);
-    });
-
-    it("over plain HTTP is taken unverified when that is allowed", async () => {
-      routes({ mesos: [{ ...DOWNLOAD, url: "http://example.com/mesos.deb", allowUnverified: true }] });
-      serve("http://example.com/mesos.deb", content);
-
-      expect((await sandbox.node("install-node")).code).toBe(0);
-    });
-
     it("of a package is installed with its dependencies", async () => {
-      routes({ mesos: [{ kind: "download", url: "https://example.com/a/mesos_1.deb" }] });
-      serve("https://example.com/a/mesos_1.deb", "deb");
+      routes({ mesos: [{ ...DOWNLOAD, url: "https://example.com/a/mesos_1.deb" }] });
+      serve("https://example.com/a/mesos_1.deb", CONTENT);
 
       await sandbox.node("install-node");
 
@@ -342,8 +337,8 @@ describe("install-node", () => {
     });
 
     it("that is not a package is refused", async () => {
-      routes({ mesos: [{ kind: "download", url: "https://example.com/mesos.tar" }] });
-      serve("https://example.com/mesos.tar", "");
+      routes({ mesos: [{ ...DOWNLOAD, url: "https://example.com/mesos.tar" }] });
+      serve("https://example.com/mesos.tar", CONTENT);
 
       expect(await refusal()).toContain(
         "download https://example.com/mesos.tar (only a .deb can be installed)",
@@ -364,7 +359,7 @@ describe("install-node", () => {
 
       const keyFile = sandbox.path("etc/apt/keyrings/cdktf-mesos.asc");
       expect(sandbox.read("list")).toBe(
-        `deb [arch=amd64 signed-by=${keyFile}] https://repo.example.com/Ubuntu/noble noble main\n`,
+        `deb [arch=amd64 signed-by=${keyFile} check-valid-until=no] https://repo.example.com/Ubuntu/noble noble main\n`,
       );
       expect(installed().at(-1)?.at(-1)).toBe("aventer-mesos=1.11.0-0.7.1*");
       expect(note("mesos")).toBe("apt https://repo.example.com/Ubuntu aventer-mesos\n");
@@ -433,7 +428,7 @@ describe("install-node", () => {
         sandbox.command(
           "apt-get",
           `[[ $* == *cdktf-mesos.list* ]] || exit 0
-          read -r _ _ _ url codename _ <'${list}'
+          read -r _ _ _ _ url codename _ <'${list}'
           echo "\${url##*/} $codename" >>'${log}'
           [[ $codename == ${published} ]] || { echo "E: $codename does not have a Release file."; exit 100; }`,
         );
@@ -450,10 +445,17 @@ describe("install-node", () => {
         expect(await tried("trixie", "trixie")).toEqual(["trixie trixie"]);
       });
 
-      it("gives an older system none, because its libraries differ", async () => {
-        expect(await tried("bookworm", "noble")).toEqual(["bookworm bookworm"]);
+      it("gives Debian 12 the package for Ubuntu 22.04, and none that needs newer libraries", async () => {
+        expect(await tried("bookworm", "noble")).toEqual(["bookworm bookworm", "jammy jammy"]);
         expect(note("mesos")).toBe("onImage\n");
       });
+
+      it.each(Object.entries(CODENAMES))(
+        "asks %s for the same packages as a deploy does",
+        async (system, all) => {
+          expect(await tried(system, "none")).toEqual(all.map((codename) => `${codename} ${codename}`));
+        },
+      );
     });
 
     it("whose key is unavailable is not used", async () => {
@@ -500,7 +502,15 @@ describe("install-node", () => {
       expect(await refusal()).toBe(
         `install-node: 'artifacts.weaveImages' must name a way that works, got image avhost/weave:3.0.2 (${cause})`,
       );
-      expect(readdirSync(sandbox.path("opt"))).toEqual(["cdktf-mesos"]);
+      expect(readdirSync(sandbox.path("opt"))).toEqual(["cdktf-mesos", "cdktf-mesos-node"]);
+    });
+
+    it("comes from its second source if the first fails", async () => {
+      routes({ weaveImages: ["first:1", "second:2"].map((image) => ({ kind: "image", image })) });
+      sandbox.program(UNPACK, `[[ $1 == second:2 ]] && ${UNPACKS}`);
+
+      expect((await sandbox.node("install-node")).code).toBe(0);
+      expect(note("weaveImages.pin")).toBe("second:2@sha256:1234\n");
     });
 
     it("comes from the Docker of a machine image, without a registry", async () => {

@@ -30,6 +30,8 @@ describe("join-node", () => {
     sandbox.settings();
     sandbox.command("node", "echo v18.19.0");
     sandbox.command("dnsmasq", "true");
+    for (const name of ["mesos", "weaveImages", "zooKeeper"])
+      sandbox.write(`var/lib/cdktf-mesos/artifacts/${name}`, "onImage\n");
     sandbox.command("mesos-agent", "echo '  --jwt_secret_key=VALUE'");
   }
 
@@ -71,11 +73,12 @@ describe("join-node", () => {
     );
   });
 
-  it("prints the warnings of the boot, which a deploy on AWS would not show", async () => {
+  it("follows the artifact lock before it takes any secret, and not again once it has joined", async () => {
     machine("agent");
-    sandbox.write("var/lib/cdktf-mesos/artifacts/mesos.warning", "warning: no signature\n");
+    sandbox.program("opt/cdktf-mesos/bin/follow-lock", 'echo "following ${WEAVE_PASSWORD:-without secrets}"');
 
-    expect(await join()).toMatchObject({ code: 0, stdout: "warning: no signature\n" });
+    expect(await join()).toMatchObject({ code: 0, stdout: "following without secrets\n" });
+    expect(await join()).toMatchObject({ code: 0, stdout: "" });
   });
 
   it("gives an agent its files, and none of a master's secrets", async () => {

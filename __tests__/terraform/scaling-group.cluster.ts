@@ -50,6 +50,7 @@ describeTerraform("the machines of a group that AWS scales", () => {
         reach: [],
         passwords: "",
         files: "",
+        artifactLock: { text: "{}", version: "" },
         userData: () => ({ files: [], command: ["true"] }),
         masterRoleArn: new NodeInstanceProfile(stack, "Masters", masters).roleArn,
       });

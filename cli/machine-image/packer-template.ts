@@ -1,4 +1,4 @@
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { NODE_ENV_PATH } from "../../lib/contracts/file-paths";
 import { listOf, metadataOf, resourcesOf, type Template } from "../../client/stacks/template";
 import { userDataFiles } from "../../client/stacks/user-data";
@@ -30,6 +30,12 @@ export const MANIFEST_FILE = "manifest.json";
 
 /** Script that turns the machine into an image. */
 const SCRIPT = join(__dirname, "prepare-image");
+
+/** The files that the script needs, and for which user-data has no space. */
+export const IMAGE_UPLOADS = ["bin/forget-identity", "lib/forget.sh"].map((file) => ({
+  source: join(__dirname, "../../lib/machine/rootfs/common/opt/cdktf-mesos", file),
+  destination: `/tmp/${basename(file)}`,
+}));
 
 /**
  * Describes an image for the masters and agents of a stack: the stack's own base image, plus all programs.
@@ -70,6 +76,7 @@ export function imageParts(template: Template, name: string, place: ImagePlace):
         sources: ["source.amazon-ebs.node"],
         provisioner: [
           ...artifactUpload(template, place.folder),
+          ...IMAGE_UPLOADS.map((file) => ({ file })),
           // the script removes itself: nobody can log in after it
           { shell: { script: SCRIPT, execute_command: "sudo bash {{.Path}}", skip_clean: true } },
         ],

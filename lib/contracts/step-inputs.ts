@@ -47,6 +47,14 @@ export interface StepInputs extends DeployStepInputs {
   "keep-secret": OnMasters & { readonly passwords: Passwords; readonly secret: string };
   /** Only other steps start it. */
   "mark-copy": { readonly access: DeclaredAccess };
+  /** Writes the artifact lock to `file`, from what the machine has installed or can download. */
+  "lock-artifacts": {
+    readonly access: DeclaredAccess;
+    readonly routes: ArtifactRoutes;
+    /** Whether the cluster has an `artifactFolder`. */
+    readonly hasFolder: boolean;
+    readonly file: string;
+  };
   "on-node": {
     readonly access: DeclaredAccess;
     /** Single lines of sh. */

@@ -8,7 +8,7 @@ const ADDRESS = /^https?:\/\/[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?(?::\d{1,5
 /** Pattern and error text for each field of a route. */
 const FIELDS: Readonly<Record<string, readonly [pattern: RegExp, rule: string]>> = {
   package: [/^[a-z0-9][a-z0-9+.-]+$/, 'name a package like "zookeeper"'],
-  version: [/^[A-Za-z0-9.+~:-]+\*?$/, 'have a version like "1.11.0-0.7.1"'],
+  version: [/^[A-Za-z0-9.+~:-]+\*?$/, 'have a version like "1.11.0-0.9.0"'],
   url: [ADDRESS, 'have a URL like "https://example.com/mesos.deb"'],
   keyUrl: [ADDRESS, 'have a URL of its key like "https://example.com/key.asc"'],
   keyFingerprint: [/^[0-9A-F]{40}$/, "have a fingerprint of its key of 40 hexadecimal digits"],

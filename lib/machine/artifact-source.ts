@@ -28,7 +28,7 @@ export interface DownloadOptions {
    * SHA-256 checksum of the file, 64 hexadecimal digits as `sha256sum` prints them. If the file has another one, the boot of
    * the machine fails.
    *
-   * @default - none, the file is protected by HTTPS alone
+   * @default - the first deploy downloads the file, and records its checksum for all machines
    */
   readonly sha256?: string;
   /**

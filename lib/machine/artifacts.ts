@@ -12,7 +12,11 @@ export interface Artifact {
 
 const AVENTER_KEY = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
 
-/** These have the same flags, paths and endpoints, as far as we use them. The tested one comes first. */
+/**
+ * These have the same flags, paths and endpoints, as far as we use them. The tested one comes first.
+ *
+ * 1.12.0 does not: its master answers `GET_TASKS` with tasks in another form, without the reason and message of their states.
+ */
 const MESOS_VERSIONS = "1.11.0-0.9.0* 1.11.0-0.8.0* 1.11.0-0.7.1*";
 const MESOS = { kind: "apt", package: "aventer-mesos", version: MESOS_VERSIONS } as const;
 

@@ -409,6 +409,12 @@ const ANSWERS = {
   [`${OPT}/lib/forget.sh`]: "is only needed by forget-identity, and when a host leaves the cluster",
   [`${OPT}/bin/forget-identity`]: "is for images: at the end of the drill it removes all the others",
   [`${OPT}/bin/unpack-image`]: "is only needed until the machine has Weave's image",
+  ...Object.fromEntries(
+    [
+      ...["bin/verify-signature", "bin/follow-lock", "lib/identity.sh"].map((file) => `${OPT}/${file}`),
+      ...["mesos", "node", "weaveImages"].map((name) => `${STATE}/artifacts/${name}.pin`),
+    ].map((file) => [file, "is only needed until the machine has its cluster's Mesos and Weave"]),
+  ),
   "/usr/local/bin/weave": "is for people, and each start of Weave creates it again",
   "/etc/ssh/sshd_config.d/10-cdktf-mesos.conf":
     "forbids what the lab's image, like those on AWS, forbids already",

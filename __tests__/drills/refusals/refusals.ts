@@ -97,7 +97,7 @@ export const REFUSED_MACHINES: readonly Refusal[] = [
     circumstances: { hostsGone: [ARTIFACTS] },
     check: "install-node",
     says: [
-      /^'artifacts\.mesos' must name a way that works, got apt https:.*; download https:.*\.deb \(curl: \(\d+\) .+\)$/,
+      /^'artifacts\.node' must name a way that works, got download https:.* \(curl: \(\d+\) .+\)$/,
     ],
   }),
   refusedBoot({
@@ -106,7 +106,7 @@ export const REFUSED_MACHINES: readonly Refusal[] = [
     circumstances: { hostsSilent: [ARTIFACTS] },
     check: "install-node",
     says: [
-      /^'artifacts\.mesos' must name a way that works, got apt https:.* \(curl: \(28\) Operation too slow/,
+      /^'artifacts\.node' must name a way that works, got download https:.* \(curl: \(28\) Operation too slow/,
     ],
   }),
   refusedBoot({
@@ -132,14 +132,10 @@ export const REFUSED_MACHINES: readonly Refusal[] = [
       await machine.setCircumstances({});
     },
   }),
-  refusedBoot({
+  delayedBoot({
     name: "key-expired",
     title: "a repository whose key has expired",
     sources: expiredRepository,
-    check: "install-node",
-    says: [
-      /^'artifacts\.mesos' must name a way that works, got apt https:.* \(its key has expired on 2024-01-02\)$/,
-    ],
   }),
   refusedBoot({
     name: "key-unknown",
@@ -149,7 +145,7 @@ export const REFUSED_MACHINES: readonly Refusal[] = [
     }),
     check: "install-node",
     says: [
-      /^'artifacts\.mesos' must have a valid signature, .* \(its key must have the fingerprint A{40}, got [0-9A-F]{40}/,
+      /^'artifacts\.mesos' must name a way that works, .* \(its key must have the fingerprint A{40}, got [0-9A-F]{40}/,
     ],
   }),
   refusedBoot({

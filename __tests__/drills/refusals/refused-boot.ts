@@ -59,7 +59,7 @@ export function refusedBoot(options: RefusedBootOptions): Refusal {
   };
 }
 
-/** A boot that must succeed although something was wrong for a while. */
+/** A boot that must succeed although something is or was wrong. */
 export function delayedBoot(options: BootOptions): Refusal {
   const { name, title } = options;
   return {

@@ -2,6 +2,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { IMAGE_UPLOADS } from "../../../cli/machine-image/packer-template";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { bootVerdict, type BootVerdict } from "../../../simulation/lab/boot-verdict";
 import type { Circumstances, Lab, LabCommandResult, LabMachine } from "../../../simulation/lab/index";
 import { within } from "../../../simulation/lab/within";
@@ -95,6 +97,8 @@ export class RefusedMachine {
    * @returns the result of the script
    */
   public async makeImage(disk: string): Promise<LabCommandResult> {
+    for (const { source, destination } of IMAGE_UPLOADS)
+      await this.bash(`printf %s ${shellWord(readFileSync(source, "utf8"))} >${destination}`);
     const result = await this.bash(PREPARE_IMAGE);
     await this.machine.powerOff();
     await this.machine.copyDisk(disk);

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Lab, LabMachine } from "../../../simulation/lab";
+import type { Route } from "../../../simulation/lab/programs/package/stand-ins";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
 import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
@@ -10,6 +11,7 @@ import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints } from "../hosts/footprint";
 import { LabCluster, runScript } from "../lab-cluster";
 import { requireText } from "../require-text";
+import { PROGRAMS } from "./programs";
 
 describeStory({
   name: "saved-artifacts",
@@ -19,12 +21,6 @@ describeStory({
 });
 
 type Project = SimulatedProject<Lab>;
-
-/** Prints the checksums of the files of Mesos, of Weave's programs, and of Node. */
-const PROGRAMS = `package=$(dpkg-query --search "$(readlink -f "$(command -v mesos-agent)")")
-{ dpkg-query --listfiles "\${package%%:*}"; find /opt/weave/{home,usr} /opt/cdktf-mesos-node; } | sort | while read -r file; do
-  if [ -f "$file" ]; then sha256sum "$file"; fi
-done`;
 
 const DEPLOY = ["deploy", "--auto-approve"];
 
@@ -38,10 +34,13 @@ async function start(place: LabPlace, { source, print }: RunOptions): Promise<St
     changeContext(project, { labHosts: { masters: [first.host], agents } });
   let programs = "";
   return {
-    "a host is set up from the sources, which then vanish": async () => {
+    "a host is set up from a source without a checksum, which then vanishes": async () => {
+      const { url, sha256 } = place.standIns.routes.mesos[1] as Route;
+      const { weaveImages } = place.standIns.routes;
       useProgram(project, "saved-artifacts");
+      changeContext(project, { artifacts: { mesos: [{ kind: "download", url }], weaveImages } });
       declare(first.host);
-      await run(project, DEPLOY);
+      requireText("the deploy", await run(project, DEPLOY), new RegExp(`its SHA-256 is ${sha256}`));
       programs = await runScript(first.machine, PROGRAMS);
       fs.rmSync(place.standIns.artifacts, { recursive: true });
     },

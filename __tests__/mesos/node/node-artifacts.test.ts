@@ -67,7 +67,13 @@ describe("artifactsFile", () => {
       { kind: "image", image: "registry.example:5000/avhost/weave:3.0.2" },
       { kind: "onImage" },
     ]);
-    expect(rest).toEqual({});
+    expect(rest).toEqual({ node: ARTIFACTS.node.routes });
+  });
+
+  it("keeps only the router among Weave's images", () => {
+    const weaveImages = ["me/weavedb:3", "me/weave:3", "me/weaveexec@sha256:" + SHA256].map(image);
+
+    expect(rendered({ weaveImages }).weaveImages).toEqual([{ kind: "image", image: "me/weave:3" }]);
   });
 
   it("accepts a fingerprint in the formats that people paste", () => {
@@ -106,7 +112,7 @@ describe("artifactsFile", () => {
       const secure = kinds("https://mirror.example");
 
       expect(secure).toEqual(Object.values(ARTIFACTS).map(({ routes }) => routes.map(({ kind }) => kind)));
-      expect(kinds("http://mirror.example")).toEqual([["apt", "apt", "apt"], ...secure.slice(1)]);
+      expect(kinds("http://mirror.example")).toEqual([["apt", "apt", "apt", "apt"], ...secure.slice(1)]);
     });
 
     it("fails if a download would be unverified", () => {
@@ -152,6 +158,11 @@ describe("artifactsFile", () => {
       /'artifacts\.mesos\[1\]' must have a sha256.*"http:\/\/a\.example\/x\.deb"/,
     ],
     [
+      "a Node without a checksum",
+      { node: [download("https://a.example/node.tar.gz")] },
+      "'artifacts.node[0]' must be a download with a sha256, got none; take the checksum from SHASUMS256.txt",
+    ],
+    [
       "an invalid package",
       { zooKeeper: [distribution("zoo keeper")] },
       '\'artifacts.zooKeeper[0]\' must name a package like "zookeeper", got "zoo keeper"',
@@ -164,7 +175,7 @@ describe("artifactsFile", () => {
     [
       "an invalid version",
       { mesos: [apt({ ...REPOSITORY, version: "1.11 0" })] },
-      '\'artifacts.mesos[0]\' must have a version like "1.11.0-0.7.1", got "1.11 0"',
+      '\'artifacts.mesos[0]\' must have a version like "1.11.0-0.9.0", got "1.11 0"',
     ],
     [
       "a fingerprint that is too short",

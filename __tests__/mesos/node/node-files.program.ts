@@ -48,16 +48,14 @@ describe.each(ROLES)("the files of a(n) %s", (role) => {
     expect(Object.keys(sandbox.snapshot("home"))).toEqual([]);
   });
 
-  it("are enough in user-data to configure a machine, report its status and make an image of it", async () => {
+  it("are enough in user-data to configure a machine and report its status", async () => {
     removeAllButBoot();
     sandbox.settings();
     sandbox.command("curl", METADATA);
-    for (const command of ["cloud-init", "findmnt"]) sandbox.command(command, "");
 
     expect(await sandbox.node("configure-node")).toMatchObject({ code: 0, stderr: "" });
     const status = await sandbox.node("node-status");
     expect(status).toMatchObject({ code: 1, stderr: "" });
     expect(status.stdout).toMatch(/^waiting +secrets /m);
-    expect(await sandbox.node("forget-identity")).toMatchObject({ code: 0 });
   });
 });

@@ -50,6 +50,7 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
   [/^([^/]+)\/Node$/, { create: "setting up the host" }],
   [/^([^/]+)\/Address$/, { create: "checking its address" }],
   [/^([^/]+)\/Firewall$/, { create: "setting up the firewall" }],
+  [/^Join\/Artifact_Lock\/(Master1)$/, { create: "setting up Mesos and Weave" }],
   [/^Join\/(?!KeyLayout$)([^/]+)$/, { create: "joining the cluster" }],
   [/^Peers\/([^/]+)$/, { create: "connecting to the masters" }],
   [/^Launcher\/(Master\d+)$/, { create: "installing the launcher" }],
@@ -173,7 +174,8 @@ function partRole(path: string, hasHosts: boolean): Role | undefined {
   if (path === "Reachable") return { kind: "cluster", name: "cluster", create: "looking up the downloads" };
   if (path === "Launcher/AgentCheck")
     return { kind: "cluster", name: "cluster", create: "checking the agents" };
-  if (path === "Launcher/Release") return { kind: "cluster", name: "cluster" };
+  if (path === "Launcher/Release" || path === "Join/Artifact_Lock/Record")
+    return { kind: "cluster", name: "cluster" };
   const service = /^Launcher\/Teardown\/Services\["(.+)"\]$/.exec(path)?.[1];
   if (service !== undefined) return { kind: "service", name: service, delete: "stopping", removes: true };
   for (const [pattern, steps] of MACHINE_PARTS) {

@@ -16,6 +16,7 @@ import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
 import { installNodeJs } from "./install-node-js";
 import { leaveMajority, returnToMajority } from "./keep-majority";
+import { lockArtifacts } from "./lock-artifacts";
 import { markCopy } from "./mark-copy";
 import { onNode } from "./on-node";
 import { removeRouter, restoreCertificates } from "./routers";
@@ -48,6 +49,7 @@ const STEPS: {
   "compare-passwords": comparePasswords,
   "keep-secret": keepSecret,
   "mark-copy": markCopy,
+  "lock-artifacts": lockArtifacts,
   "on-node": onNode,
   "install-node-js": installNodeJs,
   "upload-files": uploadFiles,

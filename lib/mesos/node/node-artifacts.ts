@@ -15,16 +15,16 @@ export interface NodeArtifacts {
   /**
    * Mesos: master, agent and `mesos-execute`.
    *
-   * @default - aventer-mesos 1.11.0-0.7.1, or else 0.8.0 or 0.9.0, from its repositories for Ubuntu and Debian or a copy of them, then
-   * from these over HTTPS without their key, then the copy's package for Ubuntu 22.04
+   * @default - aventer-mesos 1.11.0-0.9.0, or else 0.8.0 or 0.7.1, from its signed repositories for Ubuntu and Debian or a copy of them.
+   * If no signature can be checked, the first deploy downloads it over HTTPS, and records its checksum for all machines
    * @see https://github.com/m3scluster/clusterd
    */
   readonly mesos?: ArtifactSource[];
   /**
    * Container image of Weave's router, which machines unpack and run as a service. Images named `weaveexec` and `weavedb` are
-   * skipped. Name it by its digest to be sure of its content.
+   * skipped. All machines get the image that the first master has got, also if its tag moves.
    *
-   * @default - `avhost/weave:3.0.2`, AVENTER's fork, from Docker Hub
+   * @default - `avhost/weave:3.0.2`, AVENTER's fork, or else `rajchaudhuri/weave:2.9.0`, from Docker Hub
    * @see https://github.com/AVENTER-UG/weave
    */
   readonly weaveImages?: ArtifactSource[];
@@ -42,6 +42,9 @@ export interface NodeArtifacts {
    */
   readonly node?: ArtifactSource[];
 }
+
+/** Of Weave's images, machines need only that of the router. */
+const UNUSED_IMAGE = /weave(?:exec|db)(?:[:@][^/]*)?$/;
 
 /** Programs that machines do not need, although a cluster with Mesos and Weave usually has them. */
 const UNNEEDED = { mesosDns: "Mesos-DNS", weave: "Weave's script", docker: "Docker" };
@@ -65,7 +68,10 @@ export function artifactRoutes(scope: Construct, given: NodeArtifacts, mirror?: 
     given[name] === undefined
       ? (inLab[name] ?? defaultRoutes(name, mirror))
       : givenRoutes(scope, name, given[name], mirror);
-  return { mesos: of("mesos"), weaveImages: of("weaveImages"), zooKeeper: of("zooKeeper"), node: of("node") };
+  const weaveImages = of("weaveImages").filter(
+    (route) => route.kind !== "image" || !UNUSED_IMAGE.test(route.image),
+  );
+  return { mesos: of("mesos"), weaveImages, zooKeeper: of("zooKeeper"), node: of("node") };
 }
 
 /**

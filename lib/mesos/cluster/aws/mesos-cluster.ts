@@ -287,6 +287,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
       passwords: this.#join.handed("agent"),
       files: leanAgentArchive(),
+      artifactLock: this.#join.artifactLock,
       reach: this.#join.masters,
     });
     this.#join.acceptMore();

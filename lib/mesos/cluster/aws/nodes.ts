@@ -45,7 +45,15 @@ export interface AgentKindProps extends Pick<
 /** Properties of a group that AWS scales, in which it differs from other agents. */
 export type ScalingKindProps = Pick<
   ScalingGroupConfig,
-  "instanceType" | "minCount" | "maxCount" | "spot" | "passwords" | "files" | "reach" | "rootDiskGiB"
+  | "instanceType"
+  | "minCount"
+  | "maxCount"
+  | "spot"
+  | "passwords"
+  | "files"
+  | "artifactLock"
+  | "reach"
+  | "rootDiskGiB"
 > & {
   readonly subnetIds?: string[];
   /** Resources that its agents offer, in the format of Mesos. Later tasks may still change them. */

@@ -1,5 +1,6 @@
 import { type ITerraformDependable } from "cdktf";
 import type { CloudConfig } from "../../../machine/cloud-config";
+import type { ArtifactLock } from "../common/artifact-lock";
 import type { NodeGroupProps } from "./node-group";
 import type { TaskLogs } from "./task-logs";
 
@@ -39,6 +40,7 @@ export interface ScalingGroupConfig extends Omit<NodeGroupProps, "typeRefusal"> 
   readonly secretsVersion?: string;
   /** Archive of the files that machines get besides those in their user-data, in base64. */
   readonly files: string;
+  readonly artifactLock: Pick<ArtifactLock, "text" | "version">;
   /** Resources that must exist before a machine can join. */
   readonly reach: ITerraformDependable[];
   /**

@@ -12,6 +12,7 @@ import {
   Token,
 } from "cdktf";
 import { Construct } from "constructs";
+import { ARTIFACT_LOCK_CHARACTERS } from "../../../contracts/artifact-lock";
 import { sha256 } from "../../../contracts/hash";
 import { tags } from "../../../private/tags";
 import { tagScaledMachines } from "./default-tags";
@@ -88,14 +89,14 @@ export class ScalingGroup extends Construct {
   }
 
   private storePasswords(secret: AwsSecret, dependsOn: ITerraformDependable[]): AwsSecretVersion {
-    const { passwords, files, registryAuth, secretsVersion = "", loginsHash } = this.config;
+    const { passwords, files, artifactLock, registryAuth, secretsVersion = "", loginsHash } = this.config;
     const secrets = new TerraformLocal(this, "Passwords", passwords).asString;
     const fetcher = fetcherArchive();
     // Nothing that is derived from the cluster's passwords may be in the state. Other files may need other passwords.
-    const version = versionOf(fetcher + files + secretsVersion);
+    const version = versionOf(fetcher + files + artifactLock.version + secretsVersion);
     return new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
-      secretStringWo: Fn.jsonencode({ secrets, files: fetcher }),
+      secretStringWo: Fn.jsonencode({ secrets, files: fetcher, lock: Fn.base64gzip(artifactLock.text) }),
       secretStringWoVersion: loginsHash
         ? Token.asNumber(Op.add(version, Fn.parseint(loginsHash, 36)))
         : version,
@@ -106,7 +107,8 @@ export class ScalingGroup extends Construct {
 
   /** Stops a plan with logins that do not fit into the secret. Only Terraform knows them. */
   private roomFor(registryAuth: string): TerraformResourceLifecycle {
-    const characters = SECRET_CHARACTERS - PASSWORD_CHARACTERS - fetcherArchive().length;
+    const characters =
+      SECRET_CHARACTERS - PASSWORD_CHARACTERS - ARTIFACT_LOCK_CHARACTERS - fetcherArchive().length;
     const bytes = 3 * Math.floor(characters / 4);
     const logins = new TerraformLocal(this, "Logins", Fn.base64encode(registryAuth));
     const errorMessage =

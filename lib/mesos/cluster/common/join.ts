@@ -19,6 +19,7 @@ import type { NodeOptions } from "../../node/node-options";
 import { type NodeStep, onNode, remote, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { archiveAsset } from "../../workloads/task-definitions/files-asset";
+import { ArtifactLock } from "./artifact-lock";
 import { bootWithArtifacts, type SavedArtifact } from "./artifact-upload";
 import { rebootPlanCommand } from "./reboot-hours";
 import { loginsHash } from "./registry-auth";
@@ -62,7 +63,13 @@ export interface JoinProps {
   readonly mastersKeepSecret?: boolean;
   readonly options: Pick<
     NodeOptions,
-    "artifacts" | "artifactMirror" | "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls"
+    | "artifactFolder"
+    | "artifactMirror"
+    | "artifacts"
+    | "clusterSecret"
+    | "registryAuth"
+    | "registryAuthVersion"
+    | "tls"
   >;
   /** The files of `artifactFolder`. Machines on AWS wait for them, and hosts of your own have got them with their setup. */
   readonly saved: readonly SavedArtifact[];
@@ -115,6 +122,8 @@ export class Join extends Construct {
   public readonly record: TerraformData;
   /** Terraform expression that changes when another key would give other passwords; none if the program has a secret of its own. */
   public readonly keyChecksum?: string;
+  /** The Mesos and Weave that all machines get. */
+  public readonly artifactLock: ArtifactLock;
   /** The results of `handed`, which machines with the same roles share. */
   private readonly secrets: Record<string, string> = {};
   private readonly nodeJs: NodeJsSources;
@@ -146,6 +155,7 @@ export class Join extends Construct {
       downloads: { x86_64: downloads },
       saved: savedNode && { path: terraformLiteral(savedNode.path), sha256: savedNode.sha256 },
     };
+    this.artifactLock = this.lockArtifacts();
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
       for (const [index, master] of joined.entries()) {
@@ -195,6 +205,15 @@ export class Join extends Construct {
     return childOf(this, `${idOfRoles(roles)}Files`, (id) => archiveAsset(this, id, nodeArchive(roles))).path;
   }
 
+  /** A host of your own has booted during its setup. No host's name has an underscore. */
+  private lockArtifacts(): ArtifactLock {
+    const { ssh, masters, machines, options, reach, startTimeoutSec } = this.props;
+    const boot =
+      machines.length === 0 ? [] : bootWithArtifacts(this.props.saved, remote(...awaitBoot(startTimeoutSec)));
+    const master = masters[0] as MesosHost;
+    return new ArtifactLock(this, "Artifact_Lock", { ssh, master, boot, options, dependsOn: reach });
+  }
+
   /** Waits for the boot, and uploads secrets and files. A host of your own has a shared connection from its setup. */
   private uploads(roles: readonly NodeRole[]): NodeStep[] {
     const boot = awaitBoot(this.props.startTimeoutSec);
@@ -231,6 +250,7 @@ export class Join extends Construct {
           installNodeJs(this, ssh, () => [machine], this.nodeJs),
           remote(
             [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
+            this.artifactLock.command,
             `sudo ${BIN}/join-node "$HOME/${JOIN_ENV}"`,
             `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
           ),

@@ -106,7 +106,7 @@ function copyTo(directory: string, file: string): string {
 function mesosDeb({ suffix, libevent }: MesosBuild): Deb {
   return {
     name: "aventer-mesos",
-    version: "1.11.0-0.7.1",
+    version: "1.11.0-0.9.0",
     build: suffix,
     depends: [...MESOS_DEPENDS, ...libevent],
     description: "stands in for Mesos in the lab",

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034 # apt_ran is for install-node, and apt_wrong for download.sh
+# shellcheck disable=SC2034 # apt_ran is for install-node, and apt_wrong and apt_pin for download.sh
 # Installs packages with apt. The reason for a failure is in apt_reason. Sourced after node.sh.
 
 apt_reason=
@@ -9,6 +9,8 @@ apt_output=
 # apt's reason if a signed repository has failed its verification.
 apt_wrong=
 apt_ran=
+# The URL and the checksum of the package that a signed repository has delivered.
+apt_pin=
 
 # Another program of the image may be at work with dpkg or the indexes: it is waited for. apt itself waits only for dpkg.
 #
@@ -59,52 +61,64 @@ apt_install() {
   return 1
 }
 
-# Installs the first of some versions that a repository has: apt_install_from URL OPTIONS_OF_TRUST PACKAGE VERSIONS
-#
-# Debian 13 and Ubuntu 26.04 have the libraries of Ubuntu 24.04, so they take its package if there is none for them.
-apt_install_from() {
-  local codename own
+# Code names of the systems whose packages this one can install, the best first: CODENAMES of lib/contracts/artifact-route.ts.
+system_codenames() (
   # shellcheck source=/dev/null
-  codename=$(source /etc/os-release && echo "$VERSION_CODENAME")
-  apt_install_for "$codename" "$@" && return
-  [[ -z $apt_wrong && ($codename == trixie || $codename == resolute) ]] || return 1
-  own=$apt_reason
-  apt_install_for noble "$@" && return
-  apt_reason="$own; for noble: $apt_reason"
+  source /etc/os-release
+  case $VERSION_CODENAME in
+    trixie | resolute) echo "$VERSION_CODENAME noble" ;;
+    bookworm) echo bookworm jammy ;;
+    *) echo "$VERSION_CODENAME" ;;
+  esac
+)
+
+# Installs the first of some versions that a signed repository has: apt_install_from URL KEY_FILE PACKAGE VERSIONS
+apt_install_from() {
+  local codename reasons=
+  for codename in $(system_codenames); do
+    apt_install_for "$codename" "$@" && return
+    reasons+=${reasons:+; for $codename: }$apt_reason
+    [[ -z $apt_wrong ]] || break
+  done
+  apt_reason=$reasons
   return 1
 }
 
 # The repository is not left behind: a key that expires, or a host that goes away, must not spoil the machine's own updates.
 apt_install_for() {
-  local codename=$1 url=$2 trust=$3 package=$4 wanted version status=1 errors='E: |W: .*(GPG|PGP)' list=/etc/apt/sources.list.d/cdktf-mesos.list
+  local codename=$1 url=$2 package wanted version status=1 errors='E: |W: .*(GPG|PGP)' list=/etc/apt/sources.list.d/cdktf-mesos.list
   [[ $url == */ ]] || url+=/$codename
-  echo "deb [arch=amd64 $trust] $url $codename main" >"$list"
+  echo "deb [arch=amd64 signed-by=$3 check-valid-until=no] $url $codename main" >"$list"
   read -r -a wanted <<<"$5"
-  # The next source may work. If none does, the error has all reasons.
-  if apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- \
-    --option APT::Get::List-Cleanup=0 update 2>/dev/null; then
+  # The next source may work. If none does, the error has all reasons. With a command of ours, apt 3 does not verify with sqv.
+  if apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- --option APT::Get::List-Cleanup=0 \
+    --option "APT::Key::GPGVCommand=$NODE_ROOT/bin/verify-signature" update 2>/dev/null; then
     errors='E: Failed to fetch'
     for version in "${wanted[@]:-}"; do
-      apt_run install --yes --no-install-recommends "$package${version:+=$version}" && status=0
+      package=$4${version:+=$version}
+      apt_run install --yes --no-install-recommends "$package" && status=0
       [[ $status != 0 && $apt_reason == *Version*'not found' ]] || break
     done
   fi
-  rm "$list"
-  # Each error counts as a failed verification, unless it is known to mean a missing source or an outdated key, or only sums others up.
-  # EXPKEYSIG is from gpgv. "Expired" and "Policy" are from sqv, which apt 3 uses.
-  if [[ $status != 0 && $trust == signed-by=* ]]; then
-    apt_wrong=$(grep -E "^($errors)" <<<"$apt_output" | grep -m 1 -ivE "EXPKEYSIG|Expired on|Policy rejected|NOSPLIT|Release file|InRelease' is not|Some index|\
+  if ((status == 0)); then
+    # In another folder, because apt prints nothing for a file that is there.
+    apt_pin=$(cd /proc && apt-get download --print-uris --option Acquire::ForceHash=SHA256 "$package" | sed -n "s/^'\(.*\)' .* SHA256:/\1 /p")
+  else
+    # Each error counts as a failed verification, unless it is known to mean a missing source, a missing signature or that of another key,
+    # or only sums others up.
+    apt_wrong=$(grep -E "^($errors)" <<<"$apt_output" | grep -m 1 -ivE "NO_PUBKEY|NOSPLIT|Release file|is not signed|Some index|\
 fetch \S+  ([45][0-9]{2} |.*(resolv|connect|certificate|handshake|proxy|from server|No such file))") || true
   fi
+  rm "$list"
   return "$status"
 }
 
-# Fingerprint, validity and end of each primary key of a file.
+# Fingerprint and validity of each primary key of a file.
 apt_keys() {
   local home
   home=$(mktemp --directory)
   gpg --homedir "$home" --batch --show-keys --with-colons "$1" 2>/dev/null \
-    | awk -F : '$1 == "pub" { key = $2 ":" $7 } $1 == "fpr" && key { print $10 ":" key; key = "" }'
+    | awk -F : '$1 == "pub" { key = ":" $2 } $1 == "fpr" && key { print $10 key; key = "" }'
   rm -r "$home"
 }
 

@@ -2,6 +2,10 @@
 # Artifacts by their routes: ROUTE_… hold the one being tried, artifact_reason why it did not work. Sourced after apt.sh.
 
 artifact_reason=
+# Where exactly it came from: a URL and its checksum, or an image with its digest.
+artifact_pin=
+# The routes of each artifact.
+artifact_table=$NODE_ETC/artifacts.json
 # Packages of the distribution that came with the prerequisites.
 artifact_packages=()
 # Where a deploy uploads the files of 'artifactFolder', and checks them. They replace all other routes to Mesos and Weave, and
@@ -17,43 +21,48 @@ artifact_is_pinned() { # SHA256
   grep -qF "\"${1:0:64}\"" "$NODE_ETC/artifacts.json"
 }
 
-# Installs an artifact by the first of its routes that works, and notes which one that was.
+# Installs an artifact by the first of its signed or pinned routes that works. If none does and it has others, the machine boots without
+# it: the deploy pins one of those for the whole cluster, and follow-lock installs that.
 artifact_install() {
-  local name=$1 failures='' note=$NODE_STATE/artifacts/$1
+  local name=$1 failures='' unpinned='' note=$NODE_STATE/artifacts/$1
   if [[ -s $note || $name == node ]] && artifact_is_there "$name"; then return; fi
-  wait_until 90 artifact_try_routes "$name" || node_die "'artifacts.$name' must name a way that works, got${failures:- none}"
+  wait_until 90 artifact_try_or_leave "$name" || node_die "'artifacts.$name' must name a way that works, got${failures:- none}"
 }
 
+artifact_try_or_leave() {
+  artifact_try_routes "$1" || { [[ -n $unpinned ]] && node_write "$NODE_STATE/artifacts/$1.failures" 0644 echo "${failures# }"; }
+}
+
+# Notes the route that works, and sets `failures` and `unpinned`.
 artifact_try_routes() {
-  local name=$1 words first=
+  local name=$1 words note=$NODE_STATE/artifacts/$1
   failures=
   # shellcheck disable=SC2034 # used by download.sh
-  while IFS='|' read -r words ROUTE_KIND ROUTE_URL ROUTE_PACKAGE ROUTE_IMAGE ROUTE_VERSION ROUTE_SHA256 ROUTE_UNVERIFIED \
-    ROUTE_KEY_URL ROUTE_KEY ROUTE_CODENAME; do
-    if artifact_try "$name"; then
-      # join-node prints it, because a deploy does not show the boot of a machine on AWS.
-      if [[ -n $first && -n $ROUTE_URL && -z $ROUTE_KEY$ROUTE_SHA256 ]]; then
-        node_write "$NODE_STATE/artifacts/$name.warning" 0644 echo "warning: $name came from $ROUTE_URL without a signature or checksum," \
-          "because its first source failed ($first); 'artifactFolder' avoids that"
-      fi
-      node_write "$NODE_STATE/artifacts/$name" 0644 echo "$words"
+  while IFS='|' read -r words ROUTE_KIND ROUTE_URL ROUTE_PACKAGE ROUTE_IMAGE ROUTE_VERSION ROUTE_SHA256 ROUTE_KEY_URL ROUTE_KEY \
+    ROUTE_CODENAME; do
+    if [[ -n $ROUTE_URL && -z $ROUTE_KEY$ROUTE_SHA256 ]]; then
+      unpinned=1
+    elif [[ -n $ROUTE_CODENAME && " $(system_codenames) " != *" $ROUTE_CODENAME "* ]]; then
+      continue
+    elif artifact_try "$name"; then
+      rm -f "$note".{pin,failures}
+      [[ -z $artifact_pin ]] || node_write "$note.pin" 0644 echo "$artifact_pin"
+      node_write "$note" 0644 echo "$words"
       return
+    else
+      failures+="${failures:+;} $words ($artifact_reason)"
     fi
-    first=${first:-$artifact_reason}
-    failures+="${failures:+;} $words ($artifact_reason)"
   done < <(artifact_routes "$name")
   return 1
 }
 
-# Of Weave's images, only that of the router is needed.
 artifact_routes() {
   artifact_is_saved "$1" && echo 'artifactFolder|artifactFolder' && return
-  jq --raw-output --arg name "$1" '.[$name][] | select(.image // "" | test("weave(exec|db)([:@][^/]*)?$") | not)
-    | [([.kind, .url, .package, .image] | map(values) | join(" ")), .kind, .url, .package, .image, .version, .sha256,
-      .allowUnverified, .keyUrl, .keyFingerprint, .codename] | map(. // "" | tostring) | join("|")' "$NODE_ETC/artifacts.json"
+  jq --raw-output --arg name "$1" '.[$name][] | [([.kind, .url, .package, .image] | map(values) | join(" ")), .kind, .url, .package,
+    .image, .version, .sha256, .keyUrl, .keyFingerprint, .codename] | map(. // "") | join("|")' "$artifact_table"
 }
 
-# What the first route of an artifact takes from the distribution: its package, or gpg to trust another repository. It does without
+# What the first route of an artifact takes from the distribution: its package, or gpg and gpgv to trust another repository. It does without
 # jq, which may not be there yet.
 artifact_package() {
   local routes
@@ -62,14 +71,14 @@ artifact_package() {
   # check_routes says so of a table that was cut off
   [[ $routes == *']}' && $routes =~ \"$1\":\[\{\"kind\":\"(distribution|apt)\",\"package\":\"([^\"]+)\" ]] || return 0
   case ${BASH_REMATCH[1]} in
-    apt) command -v gpg >/dev/null || echo gpg ;;
+    apt) missing_packages gpg gpgv ;;
     *) echo "${BASH_REMATCH[2]}" ;;
   esac
 }
 
 artifact_try() {
   local name=$1 status=0
-  artifact_reason=
+  artifact_reason='' artifact_pin=''
   case $ROUTE_KIND in
     distribution) [[ " ${artifact_packages[*]} " == *" $ROUTE_PACKAGE "* ]] || apt_install "$ROUTE_PACKAGE" || status=$? ;;
     apt) artifact_from_repository "$name" || status=$? ;;
@@ -126,7 +135,7 @@ artifact_saved_package() {
   for file in "${files[@]}"; do apt_install "$file" && return; done
 }
 
-# Unpacks Weave's image to /opt/weave, which is never there in part.
+# Unpacks Weave's image to /opt/weave, which is never there in part. Only follow-lock gives its routes a checksum.
 artifact_unpack() {
   local new=/opt/weave.new words
   rm -rf "$new"
@@ -139,13 +148,18 @@ artifact_unpack() {
       rm -rf "$new"
       return 1
     fi
+    artifact_pin=${ROUTE_IMAGE%@*}@${words##*$'\n'}
   fi
   if [[ ! -x $new/home/weave/weaver ]]; then
     artifact_reason="it has no /home/weave/weaver"
-    rm -rf "$new"
-    return 1
+  elif [[ -n $ROUTE_SHA256 && $(image_identity "$new") != "$ROUTE_SHA256" ]]; then
+    artifact_reason="it has other programs"
+  else
+    chmod 0700 "$new" && rm -rf /opt/weave && mv "$new" /opt/weave
+    return
   fi
-  chmod 0700 "$new" && rm -rf /opt/weave && mv "$new" /opt/weave
+  rm -rf "$new"
+  return 1
 }
 
 # A machine image may have Weave in its Docker, and be in a network without a registry.

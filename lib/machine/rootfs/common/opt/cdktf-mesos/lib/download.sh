@@ -1,4 +1,5 @@
 # shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # artifacts.sh reads artifact_pin, and apt.sh sets apt_pin
 # Artifacts that are files, or come from a repository of their own. Sourced after artifacts.sh.
 
 # A host that takes the connection and then says nothing is given up like one that is gone; HTTPS never becomes HTTP.
@@ -13,10 +14,6 @@ download() {
 
 artifact_download() {
   local name=$1 directory status=0
-  if [[ -z $ROUTE_SHA256 && $ROUTE_URL == http:* && $ROUTE_UNVERIFIED != true ]]; then
-    artifact_reason="plain http without 'sha256' or 'allowUnverified'"
-    return 1
-  fi
   directory=$(mktemp --directory)
   artifact_fetch "$name" "$directory/${ROUTE_URL##*/}" || status=$?
   rm -r "$directory"
@@ -28,9 +25,10 @@ artifact_fetch() {
   local name=$1 file=$2 sum
   download "$ROUTE_URL" "$file" || return
   sum=$(sha256sum <"$file")
-  [[ -z $ROUTE_SHA256 || ${sum%% *} == "$ROUTE_SHA256" ]] \
+  [[ ${sum%% *} == "$ROUTE_SHA256" ]] \
     || node_die "'artifacts.$name' must be what its sha256 says, got another file from $ROUTE_URL;" \
       "wanted $ROUTE_SHA256, got ${sum%% *}"
+  artifact_pin="$ROUTE_URL $ROUTE_SHA256"
   case $name,$file in
     node,*) artifact_unpack_node "$file" ;;
     *.deb) apt_install "$file" ;;
@@ -38,26 +36,20 @@ artifact_fetch() {
   esac
 }
 
-# A wrong key or signature stops the boot, like a wrong checksum. With an expired key, apt still reports another signer.
+# A wrong signature stops the boot, like a wrong checksum. A source with another key is skipped: its publisher may have replaced ours.
 artifact_from_repository() {
   local keys status=1 key=/etc/apt/keyrings/cdktf-mesos.asc
-  if [[ -z $ROUTE_KEY$ROUTE_KEY_URL && $ROUTE_URL == https:* ]]; then
-    apt_install_from "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
-    return
-  fi
-  command -v gpg >/dev/null || apt_install gpg || return
+  { command -v gpg && command -v gpgv; } >/dev/null || apt_install gpg gpgv || return
   install -d -m 0755 "$(dirname "$key")"
   if ! download "$ROUTE_KEY_URL" "$key" || ! keys=$(apt_keys "$key" | grep .); then
     artifact_reason=${artifact_reason:-$ROUTE_KEY_URL has no key}
-  # The file must hold the key we know, and no other: apt would trust them all.
-  elif [[ $keys != "$ROUTE_KEY":* || $keys == *$'\n'* ]]; then
-    apt_wrong="its key must have the fingerprint $ROUTE_KEY, got ${keys//$'\n'/ }"
-  elif [[ $keys == *:r:* ]]; then
+  elif [[ $keys == *"$ROUTE_KEY:r"* ]]; then
     apt_wrong="its key is revoked"
-  elif apt_install_from "$ROUTE_URL" "signed-by=$key" "$ROUTE_PACKAGE" "$ROUTE_VERSION"; then
-    status=0
-  elif [[ $keys == *:e:* ]]; then
-    artifact_reason="its key has expired on $(date --utc --date "@${keys##*:}" +%F)"
+  # The file must hold the key we know, and no other: apt would trust them all.
+  elif [[ ${keys%:*} != "$ROUTE_KEY" ]]; then
+    artifact_reason="its key must have the fingerprint $ROUTE_KEY, got ${keys//$'\n'/ }"
+  elif apt_install_from "$ROUTE_URL" "$key" "$ROUTE_PACKAGE" "$ROUTE_VERSION"; then
+    status=0 artifact_pin=$apt_pin
   fi
   rm -f "$key"
   [[ -z $apt_wrong ]] || node_die "'artifacts.$1' must have a valid signature, got a wrong one from $ROUTE_URL ($apt_wrong);" \

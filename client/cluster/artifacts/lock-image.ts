@@ -1,0 +1,40 @@
+/** Decides which image of Weave all machines of a cluster get. */
+import type { ImageReader } from "./inspector";
+import { type Decision, keptByLiveMachines, type Subject } from "./lock-package";
+
+/** Keeps the first master's image if it is from one of the routes. Otherwise it takes the first image that the master can download. */
+export async function lockImage(subject: Subject, reader: ImageReader): Promise<Decision> {
+  const { title, installed } = subject;
+  const kept = imagesOf(subject).find((image) => installed.source === `image ${image}`);
+  if (kept !== undefined) return lockedImage(subject, installed.identity, installed.pin || kept);
+  for (const image of imagesOf(subject)) {
+    const found = await reader.image(image);
+    if ("failure" in found) continue;
+    const pinned = found.digest && !image.includes("@") ? `${image}@${found.digest}` : image;
+    const { entry, lines } = lockedImage(subject, found.identity, pinned);
+    const warning = keptByLiveMachines(`${title} by ${installed.source}`);
+    return { entry, lines: found.identity === installed.identity ? lines : [...lines, warning] };
+  }
+  return lockedImage(subject, installed.identity);
+}
+
+/**
+ * The entry for an image with these programs. Machines also try the tags of all routes, and take one only if it has the same.
+ *
+ * @param image its name, with a digest if that is known
+ */
+export function lockedImage(subject: Subject, identity: string, image?: string): Decision {
+  const description = `${subject.title} ${image ?? `by ${subject.installed.source}`}`;
+  const images = new Set([...(image ? [image] : []), ...imagesOf(subject)]);
+  const routes = [...images].map((one) => ({
+    kind: "image" as const,
+    image: one,
+    sha256: identity,
+    identity,
+  }));
+  return { entry: { identity, description, routes }, lines: [`using ${description}`] };
+}
+
+function imagesOf({ routes }: Subject): string[] {
+  return routes.flatMap((route) => (route.kind === "image" ? route.image : []));
+}
