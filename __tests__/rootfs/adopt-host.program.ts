@@ -95,6 +95,7 @@ describe("adopt-host", () => {
     beforeEach(() => {
       sandbox.write("etc/cdktf-mesos/secrets/joined", "");
       sandbox.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');
+      sandbox.write("etc/cdktf-mesos/artifacts.json", "{}");
       sandbox.command("systemctl", 'if [[ $1 == cat ]]; then cat "$HOME/etc/systemd/system/$2"; fi');
       for (const script of ["install-node", "node-status"])
         sandbox.program(`opt/cdktf-mesos/bin/${script}`, "");

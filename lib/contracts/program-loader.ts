@@ -3,7 +3,7 @@ import { NODE_JS } from "./file-paths";
 
 /** The arguments with which Node reads a program of this many bytes from its input, and runs it only if it is complete. */
 export function loaderArguments(bytes: number, words = "upload receive"): string {
-  const read = `for(var b=Buffer.alloc(${bytes}),n=0;n<b.length;)n+=require("node:fs").readSync(0,b,n,b.length-n)||process.exit(1)`;
+  const read = `for(var b=Buffer.alloc(${bytes}),n=0;n<b.length;)n+=require("fs").readSync(0,b,n,b.length-n)||process.exit(1)`;
   return `-e '${read};Function("require","module",b.toString())(require,{})' ${words}`;
 }
 

@@ -68,7 +68,10 @@ const ODD = String.raw`cd site; long=$(printf 'n%.0s' {1..120}); mkdir $long emp
 
 describe("a copy", () => {
   testWith("micromamba", "works before a cluster's upgrade, on the Node 12 of Ubuntu 22.04", async () => {
-    const env = { PATH: `${dirname(fromConda("node-12", "nodejs=12.22", "node"))}:${process.env.PATH}` };
+    const env = {
+      HOME: here,
+      PATH: `${dirname(fromConda("node-12", "nodejs=12.22", "node"))}:${process.env.PATH}`,
+    };
     const old: Context["connect"] = (host, line) =>
       streamOf(host, spawn("sh", ["-c", line.replace(/^sudo/, "exec")], { env }));
     sh(ODD);

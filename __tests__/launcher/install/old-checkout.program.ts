@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "../../../development/package/extract-commit";
+import { NODE_JS } from "../../../lib/contracts/file-paths";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
 import { Sandbox, shipped } from "../../rootfs/sandbox";
@@ -38,6 +39,8 @@ beforeAll(async () => {
   for (const name of ["systemctl", "mesos-execute"]) sandbox.command(name, "");
   // No process of the launcher runs here, so each command runs by itself.
   sandbox.command("node", `[[ $* == *' ping' ]] || exec '${process.execPath}' "$@"`);
+  sandbox.write(NODE_JS, sandbox.read("bin/node"), 0o755);
+  sandbox.relocate("upload/bin/install-launcher", NODE_JS);
   // A deploy uploads into the folder in which a login begins.
   sandbox.command("ssh", `cd '${sandbox.directory}'\n${sshInto("bash")}`);
   sandbox.command("sudo", 'exec "$@"');

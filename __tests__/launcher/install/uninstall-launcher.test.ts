@@ -1,3 +1,4 @@
+import { NODE_ENV_PATH, NODE_JS, NODE_JS_CHECKSUM } from "../../../lib/contracts/file-paths";
 import { COMMANDS } from "../../../machines/launcher/commands";
 import type { Command } from "../../../machines/launcher/commands/command";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
@@ -31,6 +32,18 @@ describe("uninstall-launcher", () => {
     expect(master.tornDown).toEqual(["F-1", "F-2"]);
     expect([master.installed(), master.units.size]).toEqual([{}, 0]);
     expect(master.calls).toContain(`${ROOT}/bin/keep-images remove --format=7`);
+  });
+
+  it.each([
+    ["removes the Node that a deploy has installed", [NODE_JS_CHECKSUM], false],
+    ["leaves the Node of the host's owner", [], true],
+    ["leaves Node on a machine that we have set up", [NODE_JS_CHECKSUM, NODE_ENV_PATH], true],
+  ])("%s", async (_, files, stays) => {
+    const master = await installed();
+    for (const file of [NODE_JS, ...files]) master.files.put(file, "");
+    await uninstall(master, "web", "web-shop");
+
+    expect(master.files.exists(NODE_JS)).toBe(stays);
   });
 
   it("leaves the services and jobs of other stacks, and the files that they need", async () => {

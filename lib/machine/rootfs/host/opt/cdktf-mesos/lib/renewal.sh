@@ -29,7 +29,7 @@ renewal_spares() {
 renewal_begin() {
   [[ -e $NODE_SECRETS/joined ]] || return 0
   if [[ ! -e $RENEWAL ]]; then node_write "$RENEWAL" 0644 renewal_checksums; fi
-  install -m 0644 "$NODE_ROOT/../../etc/cdktf-mesos/artifacts.json" "$NODE_ETC/"
+  node_write "$NODE_ETC/artifacts.json" 0644 cat "$NODE_ROOT/../../etc/cdktf-mesos/artifacts.json"
   (node_lock && bash "$NODE_ROOT/bin/install-node")
   # Mesos refuses an agent that comes back with less memory or fewer CPUs before its next boot.
   touch /run/cdktf-mesos-counted
