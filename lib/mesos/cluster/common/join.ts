@@ -11,7 +11,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { changedSecret } from "../../node/changed-secret";
 import { fetchedSecret, generatedSecret } from "./generated-secret";
 import { nodeArchive } from "../../node/node-files";
-import { installNodeJs, nodeJsDownloads, type NodeJsSources } from "../../node/node-js";
+import { installNodeJs, nodeJsDownloads, type NodeJsSources } from "../../ssh/install-node-js";
 import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/node-roles";
 import { hadNoKey, keyText } from "../../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../../node/node-secrets";

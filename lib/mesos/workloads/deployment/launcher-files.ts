@@ -11,7 +11,7 @@ import { Amendments } from "../task-definitions/amendments";
 import { requireFinishedReplacement } from "./finished-replacement";
 import { formatGate, requireGate } from "./format-gate";
 import { launcherFolder } from "./launcher-folder";
-import { guestSources, installNodeJs } from "../../node/node-js";
+import { guestSources, installNodeJs } from "../../ssh/install-node-js";
 import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { instanceIdOf } from "../../ssh/mesos-host";
 import { Teardown } from "./teardown";

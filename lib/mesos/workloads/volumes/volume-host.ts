@@ -5,7 +5,7 @@ import { Construct } from "constructs";
 import { BACKUP_RESOURCE } from "../../../contracts/backup-job";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
-import { guestSources, installNodeJs } from "../../node/node-js";
+import { guestSources, installNodeJs } from "../../ssh/install-node-js";
 import { onNode, remote, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";

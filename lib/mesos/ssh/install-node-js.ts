@@ -4,10 +4,10 @@ import type { Construct } from "constructs";
 import type { DownloadRoute } from "../../contracts/artifact-route";
 import type { StepInputs } from "../../contracts/step-inputs";
 import { NODE_JS_DOWNLOADS } from "../../machine/artifacts";
-import type { MesosHost } from "../ssh/mesos-host";
-import type { ResolvedSshAccess } from "../ssh/ssh-access";
-import { localStep, stepAccess } from "../ssh/step";
-import { artifactRoutes, mirrored, type NodeArtifacts } from "./node-artifacts";
+import type { MesosHost } from "./mesos-host";
+import type { ResolvedSshAccess } from "./ssh-access";
+import { localStep, stepAccess } from "./step";
+import { artifactRoutes, mirrored, type NodeArtifacts } from "../node/node-artifacts";
 
 /** The sources of Node for some machines. */
 export type NodeJsSources = Omit<StepInputs["install-node-js"], "access">;
