@@ -153,7 +153,8 @@ export async function bootHost(lab: Lab, number: number, roles: Roles): Promise<
   return { role: roles === "agent" ? roles : "master", host, machine };
 }
 
-async function writeImageFolder(folder: string): Promise<void> {
+/** Writes the folder of an image with busybox, and a page in `/site`. */
+export async function writeImageFolder(folder: string): Promise<void> {
   const busybox = await debianFiles("busybox-static", path.join(cacheDirectory(process.env), "files"));
   fs.cpSync(path.join(busybox, "bin/busybox"), path.join(folder, "busybox"));
   fs.writeFileSync(path.join(folder, "index.html"), "hello");
