@@ -6,6 +6,7 @@ import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmana
 import { TerraformVariable } from "cdktf";
 import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { programText } from "../../lib/machine/programs";
+import { artifactsFile } from "../../lib/mesos/node/node-artifacts";
 import { leanAgentArchive } from "../../lib/mesos/node/node-files";
 import type { ScalingGroupProps } from "../../lib/mesos/cluster/aws/agent-group";
 import { userDataFiles } from "../../client/stacks/user-data";
@@ -89,7 +90,7 @@ describe("a group that AWS scales", () => {
         .sort(),
     ).toEqual(["demo/agent-burst", ...[1, 2, 3].map((part) => `demo/agent-burst/files-${part}`)]);
     expect([1, 2, 3].map((part) => String(version(`FilesValue${part}`)?.secret_string_wo)).join("")).toBe(
-      leanAgentArchive(),
+      leanAgentArchive(artifactsFile(testStack(), {})),
     );
     expect(version("SecretValue")?.depends_on).toEqual([
       expect.stringContaining("_Rights_"),
@@ -100,7 +101,11 @@ describe("a group that AWS scales", () => {
   });
 
   it("gets the agent's program unchanged", () => {
-    expect(gunzipSync(Buffer.from(leanAgentArchive(), "base64")).includes(programText("agent"))).toBe(true);
+    expect(
+      gunzipSync(Buffer.from(leanAgentArchive(artifactsFile(testStack(), {})), "base64")).includes(
+        programText("agent"),
+      ),
+    ).toBe(true);
   });
 
   it("has room for 45 KB of logins in its secret", () => {

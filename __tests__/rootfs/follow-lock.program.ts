@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, rmSync, symlinkSync } from "node:fs";
 
 import type { ArtifactLock, PinnedRoute } from "../../lib/contracts/artifact-lock";
 import { sha256 } from "../../lib/contracts/hash";
@@ -29,6 +29,7 @@ function machine(place: "cloud" | "host" = "cloud"): void {
     "opt/cdktf-mesos/bin/unpack-image",
     `[[ $1 != *gone* ]] && mkdir -p "$2/home/weave" && echo "\${1##*:}" >"$2/home/weave/weaver" && chmod +x "$2/home/weave/weaver" && echo sha256:1`,
   );
+  sandbox.write("etc/cdktf-mesos/artifacts.json", JSON.stringify({ mesos: [pin("gone.own", "9")] }));
   has("weaveImages", "image first:old");
   sandbox.write("opt/weave/home/weave/weaver", "old\n", 0o755);
 }
@@ -52,7 +53,7 @@ function mesos(...routes: PinnedRoute[]): ArtifactLock {
 
 /** The lock of a cluster whose Weave has this content. */
 function weave(content: string, ...images: string[]): ArtifactLock {
-  const identity = sha256(`${sha256(`${content}\n`)}  home/weave/weaver\n`);
+  const identity = sha256(`${sha256(`${content}\n`)}  ./home/weave/weaver\n`);
   const routes = images.map((image) => ({ kind: "image" as const, image, sha256: identity, identity }));
   return { weaveImages: { identity, description: `Weave ${images[0]}`, routes } };
 }
@@ -63,8 +64,6 @@ function follow(lock: ArtifactLock): ReturnType<NodeSandbox["node"]> {
 }
 
 describe("a machine that has booted without Mesos", () => {
-  beforeEach(() => void sandbox.write(`${NOTES}/mesos.failures`, "apt X (another key)\n"));
-
   it("installs the first pinned package that fits its system and is there", async () => {
     const { code, stdout } = await follow(mesos(pin("a", "8", "jammy"), pin("gone", "9"), pin("b", "9")));
 
@@ -74,6 +73,23 @@ describe("a machine that has booted without Mesos", () => {
       "download https://b/9.deb\n",
     ]);
     expect(stdout).toContain(`https://b/9.deb ${sha256("9")}`);
+  });
+
+  it("takes another version only if it cannot get the locked one, and then says so", async () => {
+    expect((await follow(mesos(pin("a", "10", "trixie"), pin("a", "9")))).stderr).toBe("");
+    rmSync(sandbox.path(NOTES, "mesos"));
+
+    const { code, stderr } = await follow(mesos(pin("a", "10"), pin("gone", "9")));
+
+    expect([code, sandbox.read("version")]).toEqual([0, "10"]);
+    expect(stderr).toMatch(/warning: this machine has mesos 10 .* have Mesos 9/);
+  });
+
+  it("takes a pinned source that it has got since its boot", async () => {
+    sandbox.write("etc/cdktf-mesos/artifacts.json", JSON.stringify({ mesos: [pin("mine", "9")] }));
+
+    expect(await follow(mesos())).toMatchObject({ code: 0, stderr: "" });
+    expect(sandbox.read(`${NOTES}/mesos`)).toBe("download https://mine/9.deb\n");
   });
 
   it("stops at a package that has changed since it was pinned", async () => {
@@ -86,7 +102,7 @@ describe("a machine that has booted without Mesos", () => {
   it.each([mesos(pin("gone", "9")), {}])("says why it gets none, and how to fix that: %#", async (lock) => {
     expect(await follow(lock)).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/signed or pinned, .* apt X \(another key\).*save-artifacts/),
+      stderr: expect.stringMatching(/signed or pinned, .* download https:..gone.own.*save-artifacts/),
     });
   });
 
@@ -161,8 +177,18 @@ describe("a machine that has booted with another Weave", () => {
 
     expect([code, weaver()]).toEqual([1, "old\n"]);
     expect(stderr).toMatch(
-      /first ones have Weave moved:other, which it cannot get: .*other programs.*save-artifacts/,
+      /first ones have Weave moved:other, which it cannot get: .*other files.*save-artifacts/,
     );
+  });
+
+  it.each([
+    ["a link", () => symlinkSync("/etc/x", sandbox.path("opt/weave/home/iptables")), 1],
+    ["a setting", () => sandbox.write("opt/weave/etc/ld-musl-x86_64.path", ""), 1],
+    ["a file of the router's unit", () => sandbox.write("opt/weave/etc/resolv.conf", ""), 0],
+  ])("compares its image with the locked one if it has %s more", async (_, add, code) => {
+    add();
+
+    expect((await follow(weave("old", "gone:old"))).code).toBe(code);
   });
 
   it("joins with a warning if the user has pinned its image", async () => {

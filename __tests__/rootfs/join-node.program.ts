@@ -1,5 +1,5 @@
 import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
-import { existsSync, renameSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 
 import { NodeSandbox } from "./node-sandbox";
 
@@ -30,6 +30,7 @@ describe("join-node", () => {
     sandbox.settings();
     sandbox.command("node", "echo v18.19.0");
     sandbox.command("dnsmasq", "true");
+    sandbox.program("opt/cdktf-mesos-node/node", "");
     for (const name of ["mesos", "weaveImages", "zooKeeper"])
       sandbox.write(`var/lib/cdktf-mesos/artifacts/${name}`, "onImage\n");
     sandbox.command("mesos-agent", "echo '  --jwt_secret_key=VALUE'");
@@ -79,6 +80,14 @@ describe("join-node", () => {
 
     expect(await join()).toMatchObject({ code: 0, stdout: "following without secrets\n" });
     expect(await join()).toMatchObject({ code: 0, stdout: "" });
+  });
+
+  it("installs Node on an agent whose boot has not", async () => {
+    machine("agent");
+    sandbox.program("opt/cdktf-mesos/bin/install-node", "echo installing");
+    rmSync(sandbox.path("opt/cdktf-mesos-node"), { recursive: true });
+
+    expect(await join()).toMatchObject({ code: 0, stdout: "installing\n" });
   });
 
   it("gives an agent its files, and none of a master's secrets", async () => {

@@ -19,7 +19,7 @@ export type PinnedRoute = (DownloadRoute | ImageRoute) & {
 
 /** The lock's entry for an artifact. */
 export interface LockedArtifact {
-  /** A package's version without the name of its system, or the checksum of an image's programs; empty if it is unknown. */
+  /** A package's version without the name of its system, or the checksum of an image's files; empty if it is unknown. */
   readonly identity: string;
   /** Names it for people. */
   readonly description: string;

@@ -1,20 +1,22 @@
 /** Asks a machine about its programs and their sources, with the script `inspect-artifacts`. A source may be open to machines alone. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { ArtifactName } from "../../../lib/contracts/artifact-route";
+import type { ArtifactName, ArtifactRoutes } from "../../../lib/contracts/artifact-route";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { type Machine, outputOf } from "../ssh/machine";
 
-/** What a machine has of an artifact. Each text is empty if it is unknown. */
+/** An artifact on a machine. Each text is empty if it is unknown. */
 export interface Installed {
   /** The route by which it came, as `node-status` shows it; empty if it is not installed. */
   readonly source: string;
   /** The URL of its package, a blank and its checksum; or its image with a digest. */
   readonly pin: string;
-  /** A package's version, or the checksum of an image's programs. */
+  /** A package's version, or the checksum of an image's files. */
   readonly identity: string;
   /** Why no signed source has worked. */
   readonly failures: string;
+  /** Whether the boot has gone on without it. */
+  readonly isLeftOut?: boolean;
 }
 
 /** The system of a machine, and its programs. */
@@ -44,9 +46,11 @@ export interface ImageReader {
 export class Inspector implements PackageReader, ImageReader {
   constructor(private readonly machine: Machine) {}
 
-  /** Null for the machines of a rehearsal. */
-  public installed(): Promise<Inventory | null> {
-    return this.ask("installed");
+  /** The machine's programs, after another try of the signed and pinned routes if its boot has left one out. Null in a rehearsal. */
+  public async installed(routes: ArtifactRoutes): Promise<Inventory | null> {
+    const found = await this.ask<Inventory | null>("installed");
+    const isComplete = Object.values(found?.artifacts ?? {}).every(({ isLeftOut }) => !isLeftOut);
+    return isComplete ? found : this.ask("retry", JSON.stringify(routes));
   }
 
   public async indexes(urls: readonly string[]): ReturnType<PackageReader["indexes"]> {

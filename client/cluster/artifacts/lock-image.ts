@@ -19,7 +19,7 @@ export async function lockImage(subject: Subject, reader: ImageReader): Promise<
 }
 
 /**
- * The entry for an image with these programs. Machines also try the tags of all routes, and take one only if it has the same.
+ * The entry for an image with these files. Machines also try the tags of all routes, and take one only if it has the same.
  *
  * @param image its name, with a digest if that is known
  */

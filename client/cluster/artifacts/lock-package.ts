@@ -1,6 +1,6 @@
 /** Decides which package of Mesos or ZooKeeper all machines of a cluster get. */
 import { isUnpinned, type LockedArtifact } from "../../../lib/contracts/artifact-lock";
-import { type ArtifactRoute, CODENAMES } from "../../../lib/contracts/artifact-route";
+import { type ArtifactRoute, CODENAMES, type DownloadRoute } from "../../../lib/contracts/artifact-route";
 import type { Installed, PackageReader } from "./inspector";
 import { acceptsVersion } from "./package-index";
 import { downloadedOffers, listedOffers, type Offer, packageIdentity, pinsOf } from "./package-offers";
@@ -12,7 +12,7 @@ export interface Subject {
   /** The property with its sources. */
   readonly property: string;
   readonly routes: readonly ArtifactRoute[];
-  /** What the first master has of it. */
+  /** Its state on the first master. */
   readonly installed: Installed;
 }
 
@@ -43,9 +43,7 @@ export async function lockPackage(
     url && sha256 ? [{ kind: "download", url, sha256, codename, identity, isVerified: false }] : [];
   const unpinned = routes.filter(isUnpinned);
   const offers = [...own, ...(await listedOffers(unpinned, reader))];
-  // A machine of 0.6.0 has noted no checksum.
-  if (!offers.some((offer) => fits(offer, codename) && offer.identity === identity))
-    offers.push(...(await downloadedOffers(unpinned, reader)));
+  offers.push(...(await downloadedOffers(notOffered(unpinned, offers, identity), reader)));
   const description = `${title} ${identity}${"url" in source ? ` from ${source.url}` : ""}`;
   const trust = source.kind === "apt" && !isUnpinned(source) ? ", with a valid signature" : "";
   return {
@@ -58,7 +56,7 @@ export async function lockPackage(
 async function chooseAnew(subject: Subject, codename: string, reader: PackageReader): Promise<Decision> {
   const { title, property, installed } = subject;
   const had = packageIdentity(installed.identity);
-  // The master's boot has just tried the other routes.
+  // The master has just tried the other routes.
   const routes = installed.source ? subject.routes : subject.routes.filter(isUnpinned);
   const failures = [installed.failures].filter(Boolean);
   const listed = await listedOffers(routes, reader);
@@ -66,7 +64,11 @@ async function chooseAnew(subject: Subject, codename: string, reader: PackageRea
     .filter((offer) => fits(offer, codename))
     .toSorted((one, other) => Number(other.identity === had) - Number(one.identity === had));
   const proven = await firstProven(subject, candidates, reader, failures);
-  const files = proven ? [] : await downloadedOffers(routes, reader, failures);
+  const files = await downloadedOffers(
+    proven ? notOffered(routes, listed, proven.identity) : routes,
+    reader,
+    failures,
+  );
   const chosen = proven ?? files.find((offer) => fits(offer, codename));
   if (chosen === undefined) {
     if (installed.source)
@@ -115,6 +117,18 @@ async function firstProven(
       );
   }
   return undefined;
+}
+
+/** The routes for whose systems there is no offer of a version yet. A download is large, so it is made only for those. */
+function notOffered(
+  routes: readonly ArtifactRoute[],
+  offers: readonly Offer[],
+  identity: string,
+): ArtifactRoute[] {
+  const covers = (offer: Offer, { url, codename }: DownloadRoute) =>
+    offer.url === url ||
+    (codename !== undefined && offer.codename === codename && offer.identity === identity);
+  return routes.filter((route) => route.kind === "download" && !offers.some((offer) => covers(offer, route)));
 }
 
 function fits({ codename: builtFor }: Offer, codename: string): boolean {

@@ -8,7 +8,7 @@ import { report } from "./report";
 
 export async function lockArtifacts(input: StepInputs["lock-artifacts"]): Promise<void> {
   const inspector = new Inspector(await connectOne(input.access));
-  const inventory = await inspector.installed();
+  const inventory = await inspector.installed(input.routes);
   const { lock, lines } =
     inventory === null ? { lock: {}, lines: [] } : await makeLock(input, inventory, inspector);
   writeFileSync(input.file, JSON.stringify(lock));

@@ -104,9 +104,13 @@ export function nodeArchive(roles: NodeRoles): string {
   return archive;
 }
 
-/** The files of an agent as in `nodeArchive`, but without comments: a group gets them in secrets, and pays for each 64 KiB. */
-export function leanAgentArchive(): string {
-  return archiveOf(nodeFiles("agent").map(lean), deterministicGzip);
+/**
+ * The files of an agent as in `nodeArchive`, but without comments: a group gets them in secrets, and pays for each 64 KiB.
+ *
+ * @param artifacts the sources of its programs, which are newer here than in the user-data of a machine that starts during a deploy
+ */
+export function leanAgentArchive(artifacts: MachineFile): string {
+  return archiveOf([...nodeFiles("agent").map(lean), artifacts], deterministicGzip);
 }
 
 /** A file without its comments, which take over a quarter of its space. */

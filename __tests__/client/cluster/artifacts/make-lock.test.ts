@@ -162,6 +162,16 @@ describe("a first master for which no signed source works", () => {
     else await expect(made).rejects.toThrow("must name a way that works");
   });
 
+  it("also pins the file without an index for a system that no index serves", async () => {
+    const bookworm = sources.publish(OWN, "bookworm", "9");
+    sources.files.set(FILE.url, { version: "9", sha256: "f1" });
+
+    expect((await lockOf(UNSIGNED, { codename: "bookworm" })).lock.mesos?.routes).toMatchObject([
+      bookworm,
+      FILE,
+    ]);
+  });
+
   it("prefers the package for its own system to one that it may borrow", async () => {
     const [jammy, bookworm] = [sources.publish(OWN, "jammy", "9"), sources.publish(COPY, "bookworm", "9")];
 

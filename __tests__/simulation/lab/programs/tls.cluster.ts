@@ -25,6 +25,7 @@ const started: TestProgram[] = [];
 async function join(machine: TestMachine, role: "master" | "agent", authority = "1"): Promise<Env> {
   const sandbox = new NodeSandbox(role);
   sandbox.settings({ NODE_ADDRESS: machine.address, MASTERS: master.address });
+  for (const script of ["install-node", "follow-lock"]) sandbox.program(`opt/cdktf-mesos/bin/${script}`, "");
   const handed = NODE_SECRETS.filter(({ roles }) => roles.includes(role)).map(({ name }) => [name, "0"]);
   const lines = [...handed, [AUTHORITY_KEY.name, authority]].map(
     ([name, digit = ""]) => `${name}="${digit.repeat(64)}"\n`,

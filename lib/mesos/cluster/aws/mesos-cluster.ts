@@ -49,7 +49,6 @@ import { MasterCount } from "../live-cluster-rules/master-count";
 import { outdatedMachines } from "../live-cluster-rules/outdated-machines";
 import { refuseSameName } from "../live-cluster-rules/same-name";
 import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
-import { leanAgentArchive } from "../../node/node-files";
 import type { NodeArtifacts } from "../../node/node-artifacts";
 import { ZOOKEEPER_PORT } from "../../../contracts/ports";
 import { openPublishedPorts, openRouters } from "../../access/routes/cloud-routers";
@@ -286,7 +285,6 @@ export class MesosCluster extends Construct implements IMesosCluster {
       // A replica of what every agent serves would be missing on one of the others.
       offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
       passwords: this.#join.handed("agent"),
-      files: leanAgentArchive(),
       artifactLock: this.#join.artifactLock,
       reach: this.#join.masters,
     });

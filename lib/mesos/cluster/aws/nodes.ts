@@ -7,6 +7,7 @@ import { mesosResources } from "../../workloads/placement/agent-offers";
 import type { AgentMember } from "../../workloads/placement/agent-pool";
 import { loginsHash } from "../common/registry-auth";
 import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-refusal";
+import { leanAgentArchive } from "../../node/node-files";
 import { nodeUserData, type NodeSettings } from "../../node/node-user-data";
 import type { NodeRoles } from "../../node/node-roles";
 import type { Role } from "../../../contracts/ports";
@@ -45,15 +46,7 @@ export interface AgentKindProps extends Pick<
 /** Properties of a group that AWS scales, in which it differs from other agents. */
 export type ScalingKindProps = Pick<
   ScalingGroupConfig,
-  | "instanceType"
-  | "minCount"
-  | "maxCount"
-  | "spot"
-  | "passwords"
-  | "files"
-  | "artifactLock"
-  | "reach"
-  | "rootDiskGiB"
+  "instanceType" | "minCount" | "maxCount" | "spot" | "passwords" | "artifactLock" | "reach" | "rootDiskGiB"
 > & {
   readonly subnetIds?: string[];
   /** Resources that its agents offer, in the format of Mesos. Later tasks may still change them. */
@@ -169,6 +162,7 @@ export class Nodes {
       secretName,
       subnetIds: kind.subnetIds ?? agentSubnets(this.agentProps),
       userData: () => nodeUserData("agent", settings(), this.props.plan.scaledArtifacts),
+      files: leanAgentArchive(this.props.plan.scaledArtifacts),
       secretsVersion: this.props.options.registryAuthVersion,
       registryAuth: this.props.options.registryAuth,
       loginsHash: loginsHash(this.cluster, this.props.options.clusterName, this.props.options.registryAuth),

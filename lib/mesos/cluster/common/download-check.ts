@@ -13,7 +13,7 @@ export interface Sources {
   readonly artifactFolder?: string;
 }
 
-/** What is known of a cluster's machines. */
+/** The facts about a cluster's machines that decide the lookups. */
 interface Machines {
   /**
    * Code name of their system.

@@ -104,9 +104,9 @@ apt_install_for() {
     # In another folder, because apt prints nothing for a file that is there.
     apt_pin=$(cd /proc && apt-get download --print-uris --option Acquire::ForceHash=SHA256 "$package" | sed -n "s/^'\(.*\)' .* SHA256:/\1 /p")
   else
-    # Each error counts as a failed verification, unless it is known to mean a missing source, a missing signature or that of another key,
-    # or only sums others up.
-    apt_wrong=$(grep -E "^($errors)" <<<"$apt_output" | grep -m 1 -ivE "NO_PUBKEY|NOSPLIT|Release file|is not signed|Some index|\
+    # Each error counts as a failed verification, unless it is known to mean a missing source, a missing signature, that of another key or
+    # an apt that has not asked verify-signature, or only sums others up.
+    apt_wrong=$(grep -E "^($errors)" <<<"$apt_output" | grep -m 1 -ivE "NO_PUBKEY|EXPKEYSIG|NOSPLIT|Release file|is not signed|Some index|\
 fetch \S+  ([45][0-9]{2} |.*(resolv|connect|certificate|handshake|proxy|from server|No such file))") || true
   fi
   rm "$list"

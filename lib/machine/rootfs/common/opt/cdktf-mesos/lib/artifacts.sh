@@ -108,7 +108,7 @@ artifact_from_folder() {
   esac
 }
 
-# An image may have another one. That of a live machine is changed by deploys, and one without a checksum is its owner's.
+# A machine image may have an older Node. Deploys update the Node of a live machine, and a Node without a checksum is the owner's.
 artifact_has_node() {
   local folder=/opt/cdktf-mesos-node
   [[ -x $folder/node ]] && { [[ -e $NODE_SECRETS/joined || ! -e $folder/sha256 ]] || artifact_is_pinned "$(<"$folder/sha256")"; }
@@ -153,7 +153,7 @@ artifact_unpack() {
   if [[ ! -x $new/home/weave/weaver ]]; then
     artifact_reason="it has no /home/weave/weaver"
   elif [[ -n $ROUTE_SHA256 && $(image_identity "$new") != "$ROUTE_SHA256" ]]; then
-    artifact_reason="it has other programs"
+    artifact_reason="it has other files"
   else
     chmod 0700 "$new" && rm -rf /opt/weave && mv "$new" /opt/weave
     return

@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # The values by which machines compare their Mesos, Weave and ZooKeeper. It needs no other file, so a deploy can send it to any machine.
 
-# The checksum of the programs in an unpacked image, from wherever it has come. Weave's router writes only to other folders.
+# The checksum of the files and links in an unpacked image, without those that Weave's router, its unit or Docker adds.
 image_identity() (
-  cd "$1" && { find bin home lib sbin usr -type f -print0 2>/dev/null || true; } | LC_ALL=C sort --zero-terminated \
-    | xargs --null --no-run-if-empty sha256sum | sha256sum | cut -c -64
+  local added='^\./((proc|sys|dev|run|tmp|host|var)/.*|etc/(hosts|hostname|mtab|resolv\.conf)|restart\.sentinel|\.dockerenv)$'
+  cd "$1" && find . -regextype posix-extended -regex "$added" -prune -o -type l -printf '%p -> %l\n' -o -type f -exec sha256sum {} + \
+    | LC_ALL=C sort | sha256sum | cut -c -64
 )
 
-# Prints the checksum of Weave's programs, or the version of a package; nothing for a program that no package has installed.
+# Prints the checksum of Weave's files, or the version of a package; nothing for a program that no package has installed.
 artifact_identity() {
   local file package
   case $1 in
