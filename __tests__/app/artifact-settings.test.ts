@@ -8,7 +8,7 @@ import { testApp } from "../support/stacks";
 import { resourcesOf } from "../support/template";
 
 const SHA256 = "9e6207ab67434c0cff4cebb0f96772674c72da0675f547650b222daed1471c79";
-const NAMES = "mesos, weaveImages, zooKeeper";
+const NAMES = "mesos, weaveImages, zooKeeper, node";
 
 /** One of each kind, as a machine reads it and as cdktf.json has it. */
 const ROUTES = {
@@ -25,6 +25,7 @@ const ROUTES = {
   ],
   weaveImages: [{ kind: "image", image: "registry.example/avhost/weave:3.0.2" }],
   zooKeeper: [{ kind: "onImage" }, { kind: "distribution", package: "zookeeperd" }],
+  node: [{ kind: "download", url: "https://files.example/node.tar.gz", sha256: "0".repeat(64) }],
 };
 
 const readArtifacts = (artifacts: unknown, artifactMirror: unknown) =>

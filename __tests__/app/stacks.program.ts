@@ -442,6 +442,7 @@ describe("the stack sock-shop", () => {
           files: expect.any(String),
           root: "/opt/cdktf-mesos/launcher",
           launchers: "3",
+          node: expect.any(String),
           repair: "${var.repair}",
           amendments: expect.any(String),
           instance_id: `\${${cluster}.masters.${index}.instance_id}`,

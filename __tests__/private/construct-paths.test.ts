@@ -65,7 +65,9 @@ function synthesized(declare: (stack: TerraformStack) => unknown): Block {
 /** Comments and messages name the present paths. */
 function withoutTexts(block: Block): unknown {
   return JSON.parse(JSON.stringify(block), (key, value) =>
-    ["//", "error_message", "REFUSAL"].includes(key) ? undefined : value,
+    ["//", "error_message", "REFUSAL"].includes(key) || value?.command === "check-downloads"
+      ? undefined
+      : value,
   );
 }
 

@@ -6,6 +6,7 @@ export const NODE_ENV_PATH = "/etc/cdktf-mesos/node.env";
 /** Folder of the Node on which our programs run. It is outside /opt/cdktf-mesos, so that it stays in a machine image. */
 export const NODE_JS_FOLDER = "/opt/cdktf-mesos-node";
 
+/** The program itself. */
 export const NODE_JS = `${NODE_JS_FOLDER}/node`;
 
 /** The file with the SHA-256 of that Node's archive. Without it, the machine's owner has put the Node there, and we leave it alone. */
