@@ -16,7 +16,7 @@ const TABLES = {
 };
 
 /** Named there, and not on every machine, or not ours. */
-const ELSEWHERE = ["/opt/weave", "/opt/cdktf-mesos-node", "/etc/cdktf-mesos/artifacts.lock"];
+const ELSEWHERE = ["/opt/weave", "/etc/cdktf-mesos/artifacts.lock"];
 
 const LETTERS = { master: "M", agent: "A" } as const;
 const ROLES = Object.keys(LETTERS) as (keyof typeof LETTERS)[];

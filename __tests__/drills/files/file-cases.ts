@@ -415,6 +415,12 @@ const ANSWERS = {
       ...["mesos", "node", "weaveImages"].map((name) => `${STATE}/artifacts/${name}.pin`),
     ].map((file) => [file, "is only needed until the machine has its cluster's Mesos and Weave"]),
   ),
+  ...Object.fromEntries(
+    ["node", "node.tar.gz", "sha256"].map((name) => [
+      `/opt/cdktf-mesos-node/${name}`,
+      "is installed like a package",
+    ]),
+  ),
   [`${STATE}/artifacts/node`]: "only tells people where Node has come from",
   "/usr/local/bin/weave": "is for people, and each start of Weave creates it again",
   "/etc/ssh/sshd_config.d/10-cdktf-mesos.conf":

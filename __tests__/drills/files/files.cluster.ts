@@ -13,7 +13,8 @@ const COUNT = new Set([...Object.values(FILE_CASES), ...Object.values(KEY_CASES)
 const BIN = "/opt/cdktf-mesos/bin";
 
 /** The installed programs, which are all that an image keeps of a node. */
-const INSTALLED = /^(?:\/usr\/local\/bin\/weave|\/var\/lib\/cdktf-mesos\/artifacts\/\w+)$/;
+const INSTALLED =
+  /^(?:\/usr\/local\/bin\/weave|\/var\/lib\/cdktf-mesos\/artifacts\/[\w.]+|\/opt\/cdktf-mesos-node\/.*)$/;
 
 type Nodes = ProbedNodes & Pick<RunOptions, "source" | "print">;
 
