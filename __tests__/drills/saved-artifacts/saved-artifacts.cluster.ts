@@ -62,8 +62,11 @@ async function start(place: LabPlace, { source, print }: RunOptions): Promise<St
       await run(project, ["destroy", "--auto-approve"]);
       await changedSince(hosts, before);
     },
-    "a machine on AWS gets the same bytes": async () =>
-      expect(await programsOnAws(project, source, hosts)).toBe(programs),
+    "a machine on AWS gets the same bytes": async () => {
+      // The shop's guard refuses a source without a checksum. These have vanished too.
+      changeContext(project, { artifacts: place.standIns.routes });
+      expect(await programsOnAws(project, source, hosts)).toBe(programs);
+    },
   };
 }
 
