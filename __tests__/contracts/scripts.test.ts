@@ -31,7 +31,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `CUT_OFF=${EXIT_CODES.cutOff}\n`],
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/artifacts.sh", `folder=${NODE_JS_FOLDER} `],
-    ["lib/machine/rootfs/host/opt/cdktf-mesos/bin/remove-node", ` ${NODE_JS_FOLDER} `],
+    ["lib/machine/rootfs/host/opt/cdktf-mesos/bin/remove-node", `rm -r ${NODE_JS_FOLDER};`],
     ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],

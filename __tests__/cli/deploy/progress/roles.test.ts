@@ -12,8 +12,8 @@ function stepsIn(template: Template): Record<string, string[]> {
     const keys = typeof args.for_each === "object" ? Object.keys(args.for_each as object) : undefined;
     for (const one of keys?.map((key) => `${address}["${key}"]`) ?? [address]) {
       const role = roles.of(one);
-      // The record of the release has no line of progress.
-      if (role === undefined || one.includes("_Release_")) continue;
+      // The records of the release and of the artifact lock have no line of progress.
+      if (role === undefined || /_Release_|_Lock_Record_/.test(one)) continue;
       steps[role.name] = [
         ...new Set([...(steps[role.name] ?? []), String(role.create ?? role.delete)]),
       ].sort();
@@ -30,7 +30,7 @@ describe("the roles of resources", () => {
     const agent = [...machine, "moving its tasks away"].sort();
 
     expect(stepsIn(sampleStack())).toEqual({
-      "master-1": [...machine, "installing the launcher"].sort(),
+      "master-1": [...machine, "installing the launcher", "setting up Mesos and Weave"].sort(),
       "agent-1": agent,
       "agent-2": agent,
       "agent-big-1": [...agent, "setting up volumes"].sort(),
