@@ -96,9 +96,7 @@ export const REFUSED_MACHINES: readonly Refusal[] = [
     title: "an unreachable artifact server",
     circumstances: { hostsGone: [ARTIFACTS] },
     check: "install-node",
-    says: [
-      /^'artifacts\.node' must name a way that works, got download https:.* \(curl: \(\d+\) .+\)$/,
-    ],
+    says: [/^'artifacts\.node' must name a way that works, got download https:.* \(curl: \(\d+\) .+\)$/],
   }),
   refusedBoot({
     name: "artifacts-silent",

@@ -96,5 +96,5 @@ export function pinsOf(offers: readonly Offer[], identity?: string): PinnedRoute
       ({ url, codename }, index, all) =>
         index === all.findIndex((one) => one.url === url && one.codename === codename),
     )
-    .map(({ isVerified: _, ...pin }) => pin);
+    .map(({ kind, url, sha256, codename, identity }) => ({ kind, url, sha256, codename, identity }));
 }
