@@ -55,6 +55,8 @@ export interface StepInputs extends DeployStepInputs {
     readonly hasFolder: boolean;
     readonly file: string;
   };
+  /** `maker` is the address of the resource that has written the file. */
+  "require-lock": { readonly file: string; readonly maker: string };
   "on-node": {
     readonly access: DeclaredAccess;
     /** Single lines of sh. */

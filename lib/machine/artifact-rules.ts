@@ -12,7 +12,7 @@ const FIELDS: Readonly<Record<string, readonly [pattern: RegExp, rule: string]>>
   url: [ADDRESS, 'have a URL like "https://example.com/mesos.deb"'],
   keyUrl: [ADDRESS, 'have a URL of its key like "https://example.com/key.asc"'],
   keyFingerprint: [/^[0-9A-F]{40}$/, "have a fingerprint of its key of 40 hexadecimal digits"],
-  sha256: [/^[0-9a-f]{64}$/, "have a sha256 of 64 hexadecimal digits"],
+  sha256: [/^[0-9a-f]{64}$/, "have a sha256 of 64 hexadecimal digits in lower case"],
   image: [DOCKER_IMAGE, 'name an image like "avhost/weave:3.0.2"'],
 };
 
@@ -43,6 +43,8 @@ export function routeProblem(name: ArtifactName, route: ArtifactRoute): string |
     const [pattern, rule] = FIELDS[field] ?? [];
     if (pattern === undefined || value === undefined) continue;
     if (Token.isUnresolved(value)) return "must be known at synth, got a token; give the string itself";
+    if (/^https?:\/\/[^/]*@/.test(String(value)))
+      return "must have a URL without a login, which every machine's user-data would show";
     if (!pattern.test(String(value))) return `must ${rule}, got ${JSON.stringify(value)}`;
   }
   return undefined;

@@ -46,7 +46,7 @@ async function start({ lab: machines, standIns, startProject }: LabPlace): Promi
     "cdktf deploy shows the package's URL and checksum, and names Weave's second source": async () => {
       const output = await deploy();
       for (const line of [
-        `using https://.*${pathname}`,
+        `using Mesos .* from https://.*${pathname}`,
         `its SHA-256 is ${file.sha256}`,
         `using Weave ${second.image}@sha256:`,
       ])

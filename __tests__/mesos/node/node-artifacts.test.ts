@@ -162,6 +162,22 @@ describe("artifactsFile", () => {
       { node: [download("https://a.example/node.tar.gz")] },
       "'artifacts.node[0]' must be a download with a sha256, got none; take the checksum from SHASUMS256.txt",
     ],
+    ["a source without a list", { node: onImage() as never }, "'artifacts.node' must be a list like"],
+    [
+      "a URL in place of a source",
+      { node: ["https://a.example/n" as never] },
+      "'artifacts.node' must be a list like",
+    ],
+    [
+      "no image of Weave's router",
+      { weaveImages: [image("me/weaveexec:3")] },
+      "must name the router's image",
+    ],
+    [
+      "a URL with a login",
+      { mesos: [download("https://me:secret@a.example/x.deb")] },
+      /without a login, [^:]*$/,
+    ],
     [
       "an invalid package",
       { zooKeeper: [distribution("zoo keeper")] },
@@ -200,7 +216,7 @@ describe("artifactsFile", () => {
     [
       "a checksum of another kind",
       { zooKeeper: [download("https://example.com/weave", { sha256: "d41d8cd98f00b204e9800998ecf8427e" })] },
-      "'artifacts.zooKeeper[0]' must have a sha256 of 64 hexadecimal digits, got \"d41d8cd98f00b204e9800998ecf8427e\"",
+      "'artifacts.zooKeeper[0]' must have a sha256 of 64 hexadecimal digits in lower case, got \"d41d8cd98f00b204e9800998ecf8427e\"",
     ],
     [
       "an image where a program is needed",

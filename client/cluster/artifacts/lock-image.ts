@@ -1,21 +1,29 @@
 /** Decides which image of Weave all machines of a cluster get. */
 import type { ImageReader } from "./inspector";
-import { type Decision, keptByLiveMachines, type Subject } from "./lock-package";
+import { type Decision, forNewMachines, keptByLiveMachines, noSource, type Subject } from "./lock-package";
 
 /** Keeps the first master's image if it is from one of the routes. Otherwise it takes the first image that the master can download. */
 export async function lockImage(subject: Subject, reader: ImageReader): Promise<Decision> {
   const { title, installed } = subject;
   const kept = imagesOf(subject).find((image) => installed.source === `image ${image}`);
   if (kept !== undefined) return lockedImage(subject, installed.identity, installed.pin || kept);
+  const failures: string[] = [];
   for (const image of imagesOf(subject)) {
     const found = await reader.image(image);
-    if ("failure" in found) continue;
+    if ("failure" in found) {
+      failures.push(`${image} (${found.failure})`);
+      continue;
+    }
     const pinned = found.digest && !image.includes("@") ? `${image}@${found.digest}` : image;
     const { entry, lines } = lockedImage(subject, found.identity, pinned);
     const warning = keptByLiveMachines(`${title} by ${installed.source}`);
     return { entry, lines: found.identity === installed.identity ? lines : [...lines, warning] };
   }
-  return lockedImage(subject, installed.identity);
+  const { entry, lines } = lockedImage(subject, installed.identity);
+  return {
+    entry,
+    lines: failures.length === 0 ? lines : [forNewMachines(noSource(subject.property, failures))],
+  };
 }
 
 /**

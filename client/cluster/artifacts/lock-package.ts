@@ -71,18 +71,18 @@ async function chooseAnew(subject: Subject, codename: string, reader: PackageRea
   );
   const chosen = proven ?? files.find((offer) => fits(offer, codename));
   if (chosen === undefined) {
-    if (installed.source)
-      return { entry: { identity: had, description: `${title} ${had}`, routes: [] }, lines: [] };
-    throw new Error(
-      `'${property}' must name a way that works, got ${failures.join("; ") || "none with a package for this system"}; ` +
-        "check the machine's DNS, firewall and proxy, or name another source",
-    );
+    const problem = noSource(property, failures);
+    if (!installed.source) throw new Error(problem);
+    return {
+      entry: { identity: had, description: `${title} ${had}`, routes: [] },
+      lines: [forNewMachines(problem)],
+    };
   }
   const { identity, url, sha256 } = chosen;
   const description = `${title} ${identity} from ${url}`;
   const pinned = [
     `${title} has no signed source that works${installed.failures && `: ${installed.failures}`}`,
-    `using ${url}`,
+    `using ${description}`,
     `its SHA-256 is ${sha256}; the state records that, and every machine checks it`,
   ];
   return {
@@ -92,6 +92,17 @@ async function chooseAnew(subject: Subject, codename: string, reader: PackageRea
       ...(had && had !== identity ? [keptByLiveMachines(`${title} ${had}`)] : []),
     ],
   };
+}
+
+/** The error for sources that all fail. */
+export function noSource(property: string, failures: readonly string[]): string {
+  const got = failures.join("; ") || "none with a package for this system";
+  return `'${property}' must name a way that works, got ${got}; correct the source or name another, or check the machine's DNS, firewall and proxy`;
+}
+
+/** A live cluster needs no source until it gets a machine. */
+export function forNewMachines(problem: string): string {
+  return `warning: no new machine can be set up: ${problem}`;
 }
 
 /** The line for machines that keep another version than new ones get. */

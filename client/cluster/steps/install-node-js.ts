@@ -14,8 +14,10 @@ type Input = StepInputs["install-node-js"];
 /** Stands for the checksum of a Node that the machine's owner has put there. */
 const OWNERS = "owners";
 
-/** Prints the processor, whether we have set the machine up, and the checksum of its Node if it has one. */
-const LOOK = `uname -m; [ -e ${NODE_ENV_PATH} ] && echo ours || echo other; [ ! -x ${NODE_JS} ] || cat ${NODE_JS_CHECKSUM} 2>/dev/null || echo ${OWNERS}`;
+/** Prints the processor, whether we have set the machine up, and the checksum and version of its Node if it has one. */
+const LOOK =
+  `uname -m; [ -e ${NODE_ENV_PATH} ] && echo ours || echo other; ` +
+  `[ ! -x ${NODE_JS} ] || { cat ${NODE_JS_CHECKSUM} 2>/dev/null || echo ${OWNERS}; ${NODE_JS} --version || true; }`;
 
 const UPLOAD = ".cdktf-mesos/node.tar.gz";
 
@@ -28,9 +30,15 @@ export async function installNodeJs(input: Input): Promise<void> {
 
 async function installOn(machine: Machine, { downloads, saved, isGuest }: Input): Promise<void> {
   const what = `the installation of Node on ${machine.name}`;
-  const [processor = "", kind, installed = ""] = outputOf(await machine.runPatiently(LOOK), what).split("\n");
+  const [processor = "", kind, installed = "", version] = outputOf(
+    await machine.runPatiently(LOOK),
+    what,
+  ).split("\n");
   const sources = downloads[processor] ?? [];
-  if (installed === OWNERS || sources.some(({ sha256 }) => sha256 === installed)) return;
+  // A user may change the version in the URL and forget the checksum. The download then fails, instead of nothing happening.
+  const isInstalled = ({ sha256, url }: (typeof sources)[number]) =>
+    sha256 === installed && [undefined, version].includes(/node-(v\d+\.\d+\.\d+)[^/]*$/.exec(url)?.[1]);
+  if (installed === OWNERS || sources.some(isInstalled)) return;
   if (isGuest && kind === "ours" && installed !== "") return;
   if (sources.length === 0)
     throw new Error(`${machine.name} has the processor ${processor}; put a Node 26 for it at ${NODE_JS}`);

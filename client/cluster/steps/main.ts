@@ -16,7 +16,7 @@ import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
 import { installNodeJs } from "./install-node-js";
 import { leaveMajority, returnToMajority } from "./keep-majority";
-import { lockArtifacts } from "./lock-artifacts";
+import { lockArtifacts, requireLock } from "./lock-artifacts";
 import { markCopy } from "./mark-copy";
 import { onNode } from "./on-node";
 import { removeRouter, restoreCertificates } from "./routers";
@@ -50,6 +50,7 @@ const STEPS: {
   "keep-secret": keepSecret,
   "mark-copy": markCopy,
   "lock-artifacts": lockArtifacts,
+  "require-lock": requireLock,
   "on-node": onNode,
   "install-node-js": installNodeJs,
   "upload-files": uploadFiles,

@@ -71,6 +71,11 @@ export function artifactRoutes(scope: Construct, given: NodeArtifacts, mirror?: 
   const weaveImages = of("weaveImages").filter(
     (route) => route.kind !== "image" || !UNUSED_IMAGE.test(route.image),
   );
+  if (weaveImages.length === 0)
+    throw new ValidationError(
+      scope,
+      `'artifacts.weaveImages' must name the router's image, like "avhost/weave:3.0.2", got only others`,
+    );
   return { mesos: of("mesos"), weaveImages, zooKeeper: of("zooKeeper"), node: of("node") };
 }
 
@@ -105,6 +110,8 @@ function givenRoutes(
   sources: readonly ArtifactSource[],
   mirror: string | undefined,
 ): ArtifactRoute[] {
+  if (!Array.isArray(sources) || !sources.every((one?: Partial<ArtifactSource>) => one?._route))
+    throw invalid(scope, `artifacts.${name}`, "be a list like [ArtifactSource.download(…)]", sources);
   if (sources.length === 0) {
     throw new ValidationError(
       scope,

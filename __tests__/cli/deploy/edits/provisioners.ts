@@ -21,7 +21,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const CHECKS = ["check-agents", "check-data", "check-release", "record-release", "try-builds"];
 
 const CHECK_STEPS =
-  /^(?:check-(?:downloads|host-keys|private-key)|claim-masters|lock-artifacts|install-node-js|compare-passwords|\w+-secret|[\w-]+-majority)$/;
+  /^(?:check-(?:downloads|host-keys|private-key)|claim-masters|lock-artifacts|require-lock|install-node-js|compare-passwords|\w+-secret|[\w-]+-majority)$/;
 
 /** Destinations of uploads are relative to this folder. */
 const HOME = "/home/admin";

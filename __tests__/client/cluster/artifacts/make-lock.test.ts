@@ -123,7 +123,7 @@ describe("a first master for which no signed source works", () => {
     expect(lock.mesos).toMatchObject({ identity: "9", routes: [own, copy] });
     expect(sources.downloads).toEqual([own?.url]);
     expect(lines.join("\n")).toMatch(
-      new RegExp(`another key.*\nusing ${own?.url}\nits SHA-256 is ${own?.sha256}`),
+      new RegExp(`another key.*\nusing Mesos 9 from ${own?.url}\nits SHA-256 is ${own?.sha256}`),
     );
   });
 
@@ -229,6 +229,15 @@ describe("a live master", () => {
         mesos: { identity: "7", routes: [] },
         weaveImages: { identity: "programs" },
       });
+  });
+
+  it("warns if the user's new sources do not work", async () => {
+    const routes = { mesos: [FILE], weaveImages: [{ kind: "image" as const, image: "typo:1" }] };
+
+    expect((await lockOf(BY_KEY, { routes })).lines).toEqual([
+      expect.stringMatching(/^warning: no new machine .*'artifacts.mesos' .*mesos.deb \(404\)/),
+      expect.stringMatching(/^warning: no new machine .*'artifacts.weaveImages' .*typo:1 \(404\)/),
+    ]);
   });
 
   it("locks what the user's new sources offer, and says that live machines differ", async () => {

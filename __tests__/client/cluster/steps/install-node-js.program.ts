@@ -67,6 +67,18 @@ describe("install-node-js", () => {
     expect(box.calls("apt-get")).toEqual([]);
   });
 
+  it("fails for the URL of another version with the installed one's checksum", async () => {
+    const old = release("v26.1.0");
+    await install([old]);
+    fs.renameSync(release("v26.2.0").path, box.path("node-v26.2.0-linux-x64.tar.gz"));
+
+    const { code, stdout, stderr } = await install([
+      { ...old, url: `file://${box.path("node-v26.2.0-linux-x64.tar.gz")}` },
+    ]);
+
+    expect([code, stdout + stderr]).toEqual([1, expect.stringContaining("must be what its sha256 says")]);
+  });
+
   it("restarts only the services that run the Node before", async () => {
     await install([release("v26.1.0")]);
     fs.copyFileSync("/bin/bash", box.path(NODE_JS));
@@ -90,7 +102,7 @@ describe("install-node-js", () => {
       "is gone",
       "v26.2.0",
       { url: "file:///gone" },
-      "name a source that this machine reaches in 'artifacts.node'",
+      "'artifacts.node' or 'artifactMirror' must name an archive",
     ],
     [
       "is too old",

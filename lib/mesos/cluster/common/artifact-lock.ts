@@ -2,7 +2,6 @@ import { dependable, Fn, type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ARTIFACT_LOCK_PATH } from "../../../contracts/artifact-lock";
 import { sha256 } from "../../../contracts/hash";
-import { addCheck } from "../../../private/kept-value";
 import { TerraformData } from "../../../private/terraform-data";
 import { artifactRoutes } from "../../node/node-artifacts";
 import type { NodeOptions } from "../../node/node-options";
@@ -64,18 +63,14 @@ export class ArtifactLock extends Construct {
     return `sudo mkdir -p ${folder} && echo '${Fn.base64encode(this.text)}' | base64 -d | sudo tee ${ARTIFACT_LOCK_PATH} >/dev/null`;
   }
 
-  /** A plan that creates the maker does not know its id, so only the apply reads the file. */
+  /** A plan that creates the maker does not know its id, so only the apply reads the file. Without it, the next deploy tries again. */
   #record(maker: string): TerraformData {
-    const record = new TerraformData(this, "Record", {
+    return new TerraformData(this, "Record", {
       input: `\${try(file("${lockFile(maker)}"), "")}`,
       triggersReplace: { maker: `\${${maker}.id}` },
       lifecycle: { ignoreChanges: ["input"] },
+      provisioners: [localStep(this, "require-lock", { file: lockFile(maker), maker })],
     });
-    const message =
-      "A deploy was interrupted before it recorded the cluster's Mesos and Weave, and its file is not in this checkout. " +
-      `Deploy from that checkout again, or run this in the stack's folder: terraform apply -replace=${maker}`;
-    addCheck(record, "postcondition", 'self.input != ""', message);
-    return record;
   }
 }
 

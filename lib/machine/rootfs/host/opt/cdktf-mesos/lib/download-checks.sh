@@ -64,7 +64,7 @@ check_artifact() { # NAME URL…
   # shellcheck source=/dev/null
   source /etc/os-release
   if keep_failing "$pattern" "${urls[@]//@CODENAME@/$VERSION_CODENAME}"; then
-    node_log "no source of 'artifacts.$name' answers ($reasons); check the host's DNS, firewall and proxy, or set another source, such as a folder from save-artifacts"
+    node_log "no source of 'artifacts.$name' answers ($reasons); correct the source or name another, or check the host's DNS, firewall and proxy"
   fi
 }
 
