@@ -70,6 +70,7 @@ it("a host of 0.6.0 that was never renewed loses our Node with its scripts", asy
   box.write("opt/cdktf-mesos/lib/forget.sh", old.replaceAll(" /opt/", ` ${box.path("opt")}/`));
   box.provideNode();
 
+  box.write(NODE_JS_CHECKSUM, "ours");
   expect(await box.node("prepare-removal")).toMatchObject({ code: 0 });
   expect(await box.shell(["node", "forget"], "forget_scripts")).toMatchObject({ code: 0 });
   expect(existsSync(box.path(NODE_JS_FOLDER))).toBe(false);

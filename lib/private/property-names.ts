@@ -43,7 +43,7 @@ export const PROPERTY_NAMES = {
   NetworkAttributes: "vpcId vpcCidr secondaryCidrs:[] reservedCidr masterAddresses:[] availabilityZones:[] zones:number publicSubnetIds:[] publicRouteTableIds:[] privateSubnetIds:[] privateRouteTableIds:[] provider:TerraformProvider",
   NetworkLoadBalancerProps: "cluster:MesosCluster domainNames:[] hostedZoneId provider:TerraformProvider",
   NetworkProps: "networkName cidr zones:number availabilityZones:[] privateSubnets:boolean natGateways:NatGateways flowLogs:FlowLogs provider:TerraformProvider",
-  NodeArtifacts: "mesos:ArtifactSource[] node:ArtifactSource[] weaveImages:ArtifactSource[] zooKeeper:ArtifactSource[]",
+  NodeArtifacts: "mesos:ArtifactSource[] weaveImages:ArtifactSource[] zooKeeper:ArtifactSource[] node:ArtifactSource[]",
   NodeOptions: "artifacts:NodeArtifacts artifactMirror artifactFolder registryAuth registryAuthVersion clusterSecret tls:boolean router:RouterOptions rebootHours startTimeoutSec:number",
   OutboundRule: "port:number lastPort:number protocol:OutboundProtocol cidrs:[] securityGroupId description",
   ProcessOptions: "workingDirectory stopSignal",
