@@ -60,7 +60,7 @@ export interface Notes extends OldCluster {
 }
 
 export async function prepare(): Promise<{ images: string[] }> {
-  const folder = path.join(cacheDirectory(process.env), `notes-image-${process.pid}`);
+  const folder = fs.mkdtempSync(path.join(cacheDirectory(process.env), "notes-image-"));
   process.once("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
   return { images: [await boxImage(folder)] };
 }
