@@ -39,7 +39,6 @@ describe("install-node", () => {
     sandbox.write("lib/systemd/system/systemd-resolved.service", "");
     sandbox.write("usr/local/bin/x", "");
     sandbox.write("usr/sbin/dnsmasq", "");
-    sandbox.command("node", "echo v18.19.0");
     sandbox.write(`${NOTES}/node`, "download\n");
     sandbox.program("opt/cdktf-mesos-node/node", "");
     routes({});
@@ -545,6 +544,7 @@ describe("install-node", () => {
       routes({ zooKeeper: [{ kind: "onImage" }] });
       sandbox.remove();
       sandbox = new NodeSandbox("master");
+      sandbox.provideNode();
       routes({
         zooKeeper: [{ kind: "onImage" }],
       });
@@ -557,50 +557,12 @@ describe("install-node", () => {
     });
   });
 
-  describe("Node", () => {
-    /** Hides the Node that runs this test, and gives the machine one at a path. */
-    function nodeAt(path: string, version: string): void {
-      const library = "opt/cdktf-mesos/lib/node.sh";
-      rmSync(sandbox.path("bin/node"));
-      sandbox.write(
-        library,
-        `${sandbox.read(library)}\ntype() { ls -U ~/usr/{local/,}bin/node 2>/dev/null; }\n`,
-      );
-      sandbox.program(path, `echo ${version}`);
-      sandbox.program("packaged", "echo v18.19.0");
-      sandbox.command("dpkg-query", `[[ $* != *nodejs* ]] && printf 'install ok installed '`);
-      sandbox.command("apt-get", "[[ $* != *nodejs* ]] || install -D ~/packaged ~/usr/bin/node");
-    }
+  it("names dnsmasq if an agent cannot get it", async () => {
+    rmSync(sandbox.path("usr/sbin/dnsmasq"));
+    sandbox.command("dpkg-query", `[[ $* != *dnsmasq* ]] && printf 'install ok installed '`);
+    sandbox.command("apt-get", "echo 'E: no repository'; exit 100");
 
-    it.each([
-      ["elsewhere/node", "v22.1.0", true],
-      ["usr/local/bin/node", "v12.21.0", true],
-      ["usr/local/bin/node", "v12.22.0", false],
-    ])("with %s %s, the package is installed: %s", async (path, version, isInstalled) => {
-      nodeAt(path, version);
-
-      expect((await sandbox.node("install-node")).code).toBe(0);
-      expect(installed().flat().includes("nodejs")).toBe(isInstalled);
-    });
-
-    it("of the owner stays if it is too old, and the error has the fix", async () => {
-      nodeAt("usr/bin/node", "v10.24.1");
-
-      expect(await refusal()).toMatch(/needs Node 12.22 or newer, .* put one at \/usr\/local\/bin\/node$/);
-      expect(installed().flat()).not.toContain("nodejs");
-    });
-
-    it("and dnsmasq are named if an agent cannot get them", async () => {
-      nodeAt("elsewhere/node", "v22.1.0");
-      rmSync(sandbox.path("usr/sbin/dnsmasq"));
-      sandbox.command(
-        "dpkg-query",
-        `[[ $* != *nodejs* && $* != *dnsmasq* ]] && printf 'install ok installed '`,
-      );
-      sandbox.command("apt-get", "echo 'E: no repository'; exit 100");
-
-      expect(await refusal()).toContain("cannot install dnsmasq-base nodejs: E: no repository");
-    });
+    expect(await refusal()).toContain("cannot install dnsmasq-base: E: no repository");
   });
 
   it("names the libraries a program lacks", async () => {

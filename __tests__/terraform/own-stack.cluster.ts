@@ -158,7 +158,7 @@ describeTerraform("a host of your own with an instanceId", () => {
   const joins = async (stack: StackFolder) => {
     const changes: { address: string; change: Json }[] = (await stack.planJson()).resource_changes;
     return changes
-      .filter(({ address }) => /^null_resource\.Cluster_Join_(?!Ready)/.test(address))
+      .filter(({ address }) => /^null_resource\.Cluster_Join_(?!Ready|NodeJs)/.test(address))
       .map(({ change }) => change.actions.join());
   };
 
