@@ -90,7 +90,7 @@ describeTerraform("machines join their cluster", () => {
     expect(await apply()).toMatchObject({
       code: 1,
       output: expect.stringMatching(
-        /Join_Master1_\w+ \(remote-exec\): failed   weave      wrong checksum of \/tmp\/weave/,
+        /Lock_Master1_\w+ \(remote-exec\): failed   weave      wrong checksum of \/tmp\/weave/,
       ),
     });
     expect(await onMachines(HANDED)).toEqual(["", ""]);
@@ -138,7 +138,7 @@ describeTerraform("machines join their cluster", () => {
     expect(await onMachines(PASSWORDS)).toEqual(before);
 
     const addresses = Object.keys(await project.stack("nodes").resources());
-    const joins = addresses.filter((address) => address.startsWith("null_resource.Cluster_Join_"));
+    const joins = addresses.filter((address) => /^null_resource\.Cluster_Join_(?!NodeJs)/.test(address));
     const { output } = await apply(...other, ...joins.map((address) => `-replace=${address}`));
     const after = await onMachines(PASSWORDS);
 
