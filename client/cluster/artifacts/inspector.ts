@@ -15,8 +15,6 @@ export interface Installed {
   readonly identity: string;
   /** Why no signed source has worked. */
   readonly failures: string;
-  /** Whether the boot has gone on without it. */
-  readonly isLeftOut?: boolean;
 }
 
 /** The system of a machine, and its programs. */
@@ -49,7 +47,7 @@ export class Inspector implements PackageReader, ImageReader {
   /** The machine's programs, after another try of the signed and pinned routes if its boot has left one out. Null in a rehearsal. */
   public async installed(routes: ArtifactRoutes): Promise<Inventory | null> {
     const found = await this.ask<Inventory | null>("installed");
-    const isComplete = Object.values(found?.artifacts ?? {}).every(({ isLeftOut }) => !isLeftOut);
+    const isComplete = Object.values(found?.artifacts ?? {}).every(({ source }) => source !== "");
     return isComplete ? found : this.ask("retry", JSON.stringify(routes));
   }
 

@@ -80,18 +80,13 @@ async function chooseAnew(subject: Subject, codename: string, reader: PackageRea
   }
   const { identity, url, sha256 } = chosen;
   const description = `${title} ${identity} from ${url}`;
-  const pinned = [
-    `${title} has no signed source that works${installed.failures && `: ${installed.failures}`}`,
-    `using ${description}`,
-    `its SHA-256 is ${sha256}; the state records that, and every machine checks it`,
-  ];
-  return {
-    entry: { identity, description, routes: pinsOf([chosen, ...listed, ...files], identity) },
-    lines: [
-      ...(chosen.isVerified ? [`using ${description}`] : pinned.slice(installed.failures ? 0 : 1)),
-      ...(had && had !== identity ? [keptByLiveMachines(`${title} ${had}`)] : []),
-    ],
-  };
+  const lines = [`using ${description}`];
+  if (!chosen.isVerified) {
+    if (installed.failures) lines.unshift(`${title} has no signed source that works: ${installed.failures}`);
+    lines.push(`its SHA-256 is ${sha256}; the state records that, and every machine checks it`);
+  }
+  if (had && had !== identity) lines.push(keptByLiveMachines(`${title} ${had}`));
+  return { entry: { identity, description, routes: pinsOf([chosen, ...listed, ...files], identity) }, lines };
 }
 
 /** The error for sources that all fail. */

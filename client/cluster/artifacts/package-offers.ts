@@ -84,7 +84,7 @@ export async function downloadedOffers(
  * The routes by which machines get offers that nothing else vouches for. A system gets one file, from any URL that has it: the first with
  * the wanted identity, or else its first. Files for no particular system all stay.
  */
-export function pinsOf(offers: readonly Offer[], identity?: string): PinnedRoute[] {
+export function pinsOf(offers: readonly Offer[], identity: string): PinnedRoute[] {
   const unverified = offers.filter(({ isVerified }) => !isVerified);
   return unverified
     .filter(({ codename, sha256 }) => {

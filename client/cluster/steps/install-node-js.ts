@@ -1,7 +1,7 @@
 /** Gives live machines the Node on which our programs run. A new machine has installed it at its boot. */
 import * as fs from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
+import { folderPath } from "../../../lib/contracts/artifact-folder";
 import { NODE_ENV_PATH, NODE_JS, NODE_JS_CHECKSUM } from "../../../lib/contracts/file-paths";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
@@ -44,7 +44,7 @@ async function installOn(machine: Machine, { downloads, saved, isGuest }: Input)
     throw new Error(`${machine.name} has the processor ${processor}; put a Node 26 for it at ${NODE_JS}`);
   let words = sources.flatMap(({ sha256, url }) => [sha256, url].map(shellWord)).join(" ");
   if (saved !== undefined) {
-    const input = () => fs.createReadStream(saved.path.replace(/^~(?=\/)/, os.homedir()));
+    const input = () => fs.createReadStream(folderPath(saved.path));
     outputOf(await machine.runPatiently(`mkdir -p -m 700 .cdktf-mesos; cat >${UPLOAD}`, { input }), what);
     words = `${saved.sha256} "file://$HOME/${UPLOAD}"`;
   }

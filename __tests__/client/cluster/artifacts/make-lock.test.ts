@@ -35,7 +35,7 @@ const BY_KEY: Installed = {
   identity: "9.ubuntu2404",
 };
 
-/** What a machine can download, and what it has asked for. */
+/** Fake repositories and registries, which record each download. */
 class Sources implements PackageReader, ImageReader {
   public readonly downloads: string[] = [];
   public readonly files = new Map<string, { version: string; sha256: string }>();

@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { dependable, Fn, type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ARTIFACT_LOCK_PATH } from "../../../contracts/artifact-lock";
@@ -59,7 +60,7 @@ export class ArtifactLock extends Construct {
 
   /** The shell command that gives a machine its copy. */
   public get command(): string {
-    const folder = ARTIFACT_LOCK_PATH.replace(/\/[^/]*$/, "");
+    const folder = dirname(ARTIFACT_LOCK_PATH);
     return `sudo mkdir -p ${folder} && echo '${Fn.base64encode(this.text)}' | base64 -d | sudo tee ${ARTIFACT_LOCK_PATH} >/dev/null`;
   }
 
