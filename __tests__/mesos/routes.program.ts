@@ -489,6 +489,16 @@ describe("the routers of a cluster", () => {
     expect(cluster.node.validate()).toHaveLength(refusals);
   });
 
+  it("get the networks that only Terraform knows, as they may be IPv6", () => {
+    const stack = testStack();
+    const cidrs = ["192.0.2.0/24", new TerraformVariable(stack, "office", { type: "string" }).stringValue];
+    hosts(stack, { cidrs, behindCloudflare: true });
+
+    expect(JSON.stringify(stack.toTerraform())).toMatch(
+      /2606:4700::\/32[^\]]*\],\\"ipv6Cidrs\\":\[[^,]*var\.office[^,]*\]/,
+    );
+  });
+
   it.each([true, false])("trust Cloudflare's networks with behindCloudflare: %s", (behindCloudflare) => {
     const stack = testStack();
     hosts(stack, { ...OFFICE, behindCloudflare });

@@ -10,7 +10,7 @@ export function tlsOver(socket: Socket, options: tls.ConnectionOptions): tls.TLS
   const stream = new Duplex({
     read: () => socket.resume(),
     write: (chunk: Buffer, _, done) => socket.write(chunk, done),
-    final: (done) => socket.end(done),
+    final: (done) => (socket.writableEnded ? done() : socket.end(done)),
     destroy(error, done) {
       socket.destroy();
       done(error);

@@ -41,9 +41,9 @@ describe("blocks and maintenance on an agent", () => {
       { kind: "block", target: "192.0.2.8", until: 120 },
     );
     await agent.clock.pass(59);
-    expect(verdictsOf(agent)).toHaveLength(2);
+    expect(verdictsOf(agent)).toHaveLength(3);
     await agent.clock.pass(2);
-    expect(verdictsOf(agent)).toEqual(["192.0.2.8 gets /block/"]);
+    expect(verdictsOf(agent)).toEqual(["192.0.2.8 gets /block/", "::/0 gets /"]);
     await agent.clock.pass(60);
     expect(verdictsOf(agent)).toEqual([]);
   });

@@ -88,7 +88,12 @@ export class PrivateNetwork {
     server.unref();
   }
 
-  connect(port: number, localAddress = "127.0.0.1", host = "127.0.0.1"): Promise<Socket> {
+  /** An IPv6 address must have been added to an interface. */
+  connect(
+    port: number,
+    localAddress = "127.0.0.1",
+    host = localAddress.includes(":") ? "::1" : "127.0.0.1",
+  ): Promise<Socket> {
     return this.open({ connect: { host, port, localAddress } });
   }
 

@@ -34,6 +34,7 @@ export class RouterMachine extends Sandbox {
       this.write(file, this.read(file).replace(PATHS, `${this.directory}$&`));
     }
     mkdirSync(this.path("run/mesos-router/private"), { recursive: true });
+    this.write("proc/net/if_inet6", "");
     this.write("etc/cdktf-mesos/secrets/curl", "");
     this.write("etc/cdktf-mesos/router/secret", "the secret of the cluster\n");
     this.command("systemctl", SYSTEMCTL);

@@ -4,7 +4,7 @@ import { Sandbox, shipped } from "../sandbox";
 
 const ROOT = "opt/cdktf-mesos/router";
 const NODE_LIBRARY = "opt/cdktf-mesos/lib/node.sh";
-const PATHS = /\/(?:(?:opt|etc|run)\/cdktf-mesos|run\/mesos-router|etc\/systemd)/g;
+const PATHS = /\/(?:(?:opt|etc|run)\/cdktf-mesos|run\/mesos-router|etc\/systemd|proc\/net)/g;
 const EARLIER = ["bin/follow-routes", "lib/copies.lua", "lib/haproxy.jq"];
 
 describe("set-up-router on an agent that has another version of the router", () => {
@@ -62,6 +62,30 @@ describe("set-up-router on an agent that has another version of the router", () 
     expect(await install()).toMatchObject({ code: 0, stderr: "" });
     expect(box.read("synced")).toBe("--file-system\n");
   });
+
+  it("refuses IPv6 networks on a kernel without IPv6, and leaves the router as it is", async () => {
+    box.write("upload/settings.json", '{ "ipv6Cidrs": ["192.0.2.0/24", "::/0"] }');
+
+    expect(await install()).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/::\/0.*IPv6 turned off/),
+    });
+    expect([installed(), box.calls("systemctl")]).toEqual([EARLIER, []]);
+  });
+
+  it.each([
+    ["{}", 0],
+    ['{ "ipv6Cidrs": ["::/0"] }', 1],
+  ])(
+    "with the settings %s and a program at port 80 of an IPv6 address, exits with %i",
+    async (settings, code) => {
+      box.write("proc/net/if_inet6", "");
+      box.write("upload/settings.json", settings);
+      box.command("ss", `echo 'LISTEN 0 511 [2001:db8::1]:80 *:* users:(("nginx",pid=9999999,fd=3))'`);
+
+      expect((await install()).code).toBe(code);
+    },
+  );
 
   it.each(["check", "install"])("refuses to %s while another program has port 443", async (verb) => {
     box.command("ss", `echo 'LISTEN 0 511 *:443 *:* users:(("nginx",pid=9999999,fd=3))'`);

@@ -12,7 +12,7 @@ export function logFormat(hasProxies: boolean): string {
   return `%[date(0,ms)] %b %si client=${client} status=%ST bytes=%B ms=%Ta id=%ID method=%HM path=%HPO host=%[var(txn.host)]`;
 }
 
-const [METHOD, HOST] = ["[A-Z-]{1,20}", "[\\w.-]{1,253}"];
+const [METHOD, HOST] = ["[A-Z-]{1,20}", String.raw`(?:[\w.-]{1,253}|\[[\da-f:.]{2,45}\])`];
 
 /** The time in seconds, its milliseconds, the backend with the server, and the client, of which the peer may follow. */
 const HEAD = String.raw`(\d{10})(\d{3}) (\S+ \S+) client=(?:- )?(\S+)(?: [\da-f.:]+)?`;

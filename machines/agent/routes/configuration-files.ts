@@ -20,25 +20,35 @@ export interface Wanted {
   readonly packages: string;
 }
 
+/** The IPv6 networks that the router serves. On a kernel without IPv6, a listener for them would keep HAProxy from starting. */
+function ipv6Networks({ options, files, root, log }: Router): string[] {
+  const cidrs = options.ipv6Cidrs?.filter((one) => one.includes(":")) ?? [];
+  if (cidrs.length === 0 || files.exists(`${root}/proc/net/if_inet6`)) return cidrs;
+  log("'router.cidrs' has an IPv6 network, but this kernel has IPv6 turned off; serving IPv4 only");
+  return [];
+}
+
 /** The files with which HAProxy starts. They only ever hold what it accepts, as it may have to restart with them. */
 export class ConfigurationFiles {
   /** The routes that have passed the check, each with its certificate's file and the packages. */
   private accepted: ReadonlySet<string> = new Set();
 
-  constructor(private readonly router: Router) {}
+  private readonly ipv6Cidrs: readonly string[];
+
+  constructor(private readonly router: Router) {
+    this.ipv6Cidrs = ipv6Networks(router);
+  }
 
   /** Returns the id of the configuration. */
   public async write({ lines, services, certificates, packages }: Wanted): Promise<string> {
     const { files, paths, options, keys, secret } = this.router;
     const routes = orderedRoutes(services, options);
     const list = await writeCertificates(this.router, routes, certificates);
-    const { trustedProxies = [], routeCidrs, requestLog } = options;
     const around = {
+      ...options,
       id: "@ID@",
       paths,
-      trustedProxies,
-      routeCidrs,
-      requestLog,
+      ipv6Cidrs: this.ipv6Cidrs,
       thumbprint: keys.thumbprint,
       certified: new Set(list.keys()),
     };

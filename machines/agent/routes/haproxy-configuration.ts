@@ -5,6 +5,7 @@
  */
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
+import { acl, type ClientSettings, networkCheck, proxies, strangers } from "./haproxy-clients";
 import {
   ACME_CHALLENGE,
   admission,
@@ -18,21 +19,16 @@ import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
 import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
 /** All that a configuration depends on, apart from the routes. */
-export interface ProxySettings {
+export interface ProxySettings extends ClientSettings {
   /** HAProxy answers with it at `STATE_PATH`. */
   readonly id: string;
   readonly paths: RouterPaths;
-  readonly trustedProxies: readonly string[];
-  readonly routeCidrs?: readonly string[];
   readonly requestLog?: boolean;
   /** Of the account with which the masters order certificates. */
   readonly thumbprint: string;
   /** The hosts that have a certificate. */
   readonly certified: ReadonlySet<string | undefined>;
 }
-
-/** A line has at most 64 words. */
-const VALUES_PER_LINE = 50;
 
 const NAME_REPLICAS = `hdr ${REPLICAS_HEADER} %[var(proc.replicas)]`;
 
@@ -44,10 +40,6 @@ const FORWARDED = `  http-request del-header Forwarded
   http-request set-header X-Forwarded-Proto %[var(txn.scheme)]
   http-request set-header X-Forwarded-Host %[req.hdr(host)]
   http-request set-header X-Forwarded-Port %[var(txn.scheme),regsub(https,443),regsub(http,80)]`;
-
-/** Behind Traefik or nginx-proxy, a visitor cannot send these headers, so applications believe them. */
-const DROP_CLAIMS =
-  "  http-request del-header '^x-(original-uri|forwarded-(ssl|prefix|server|uri|method|tls-client-cert(-info)?))$' -m reg";
 
 /** An application might read another name in it than the router does. */
 const DENY_ODD_HOSTS = "  http-request deny deny_status 400 if { req.fhdr(host) -m sub , @ / }";
@@ -82,14 +74,14 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...routes.flatMap(userList),
     ...routes.flatMap(limitTables),
     frontend(around),
-    ...logging(around.requestLog !== false, around.trustedProxies.length > 0),
-    ...proxies(around.trustedProxies),
+    ...logging(around.requestLog !== false, Boolean(around.trustedProxies?.length)),
+    ...proxies(around),
     DENY_ODD_HOSTS,
     FORWARDED,
     VERDICT,
     ...challenges(routes, around.thumbprint),
     ...ambiguousPaths(routes),
-    ...strangers(around.routeCidrs),
+    ...strangers(around),
     ...routes.map((route, index) => `  use_backend ${backendName(route, index)} if ${requestTest(route)}`),
     NO_ROUTE,
     ...routes.flatMap((route, index) => [
@@ -141,11 +133,12 @@ frontend statistics
   stats uri /`;
 }
 
-function frontend({ id, paths }: ProxySettings): string {
+function frontend({ id, paths, ipv6Cidrs }: ProxySettings): string {
+  const listeners = (address: string, option = "") => `  bind ${address}:80${option}
+  bind ${address}:443${option} ssl crt-list ${paths.certificateList} alpn h2,http/1.1`;
   return `
 frontend web
-  bind :80
-  bind :443 ssl crt-list ${paths.certificateList} alpn h2,http/1.1
+${listeners("")}${ipv6Cidrs?.length ? `\n${listeners("::", " v6only")}` : ""}
   acl closes lua.closes -m str yes
   acl own path ${HEALTH_PATH} ${STATE_PATH}
   http-request set-log-level silent if own
@@ -156,27 +149,12 @@ frontend web
   http-request return status 200 content-type text/plain lf-string "router ${id} %[lua.state]\\n" hdr ${CONFIGURATION_HEADER} ${id} ${NAME_REPLICAS} if { path ${STATE_PATH} }
   http-request disable-l7-retry unless METH_GET or METH_HEAD
   http-request set-var(txn.host) req.hdr(host),field(1,:),lower,regsub('[.]$','')
+  http-request set-var(txn.host) req.hdr(host),lower,regsub('].*',']') if { var(txn.host) -m beg [ }
   http-request set-var(txn.wildcard) var(txn.host),regsub('^[^.]+','*')
   http-request set-var(txn.path) path
   http-request set-var(txn.path) path,url_dec,regsub('/+','/',g)
   http-request set-var(txn.client) src
   http-request set-var(txn.scheme) ssl_fc,iif(https,http)`;
-}
-
-function strangers(cidrs?: readonly string[]): string[] {
-  if (cidrs === undefined) return [];
-  return [...acl("admitted src", ["127.0.0.1", ...cidrs]), "  use_backend none unless admitted"];
-}
-
-function proxies(trusted: readonly string[]): string[] {
-  if (trusted.length === 0) return [DROP_CLAIMS];
-  return [
-    ...acl("proxy src", trusted),
-    `${DROP_CLAIMS} unless proxy`,
-    // All IPv4 addresses in the form of IPv6 are in one /64, and so would share a limit.
-    "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1),regsub(^::ffff:,),ipmask(32,128) if proxy",
-    "  http-request set-var(txn.scheme) str(https) if proxy { req.hdr(x-forwarded-proto) -i https }",
-  ];
 }
 
 /** Any router can answer any challenge of our account: https://github.com/acmesh-official/acme.sh/wiki/Stateless-Mode */
@@ -246,29 +224,11 @@ function* guards(route: Route, index: number, isCertified: boolean): Iterable<st
   yield `  http-request auth realm ${quoted(titleOf(route))} unless ${isLoggedIn}`;
 }
 
-/** The routers listen only on IPv4, but a trusted proxy may report an IPv6 address. */
-function* networkCheck(cidrs: readonly string[]): Iterable<string> {
-  const ipv4 = cidrs.filter((one) => !one.includes(":"));
-  const ipv6 = cidrs.filter((one) => one.includes(":"));
-  if (ipv4.includes("0.0.0.0/0") && ipv6.length === 0) return;
-  yield* acl("allowed var(txn.client) -m ip", ipv4);
-  yield* acl("allowed6 var(txn.client) -m ip", ipv6);
-  const tests = ipv4.length > 0 ? ["allowed"] : ["FALSE"];
-  // HAProxy maps IPv4 addresses into IPv6, so ::/0 alone would admit them all.
-  if (ipv6.length > 0) tests.push("allowed6 !{ var(txn.client) -m ip ::ffff:0:0/96 }");
-  yield `  http-request deny unless ${tests.join(" || ")}`;
-}
-
 function* answers({ page, redirectTo, copies, port, task }: Route): Iterable<string> {
   if (page !== undefined)
     yield `  http-error status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store string ${quoted(page)}`;
   if (redirectTo !== undefined) yield `  http-request redirect prefix ${redirectTo} code 308`;
   else yield* [`  server-template copy ${2 * copies + 2} 0.0.0.0:${port} disabled ${CHECKS}`, direct(task)];
-}
-
-function* acl(nameAndTest: string, values: readonly string[]): Iterable<string> {
-  for (let from = 0; from < values.length; from += VALUES_PER_LINE)
-    yield `  acl ${nameAndTest} ${values.slice(from, from + VALUES_PER_LINE).join(" ")}`;
 }
 
 function isGuarded({ cidrs, login, rateLimits }: Route): boolean {

@@ -19,6 +19,8 @@ export function verdictLines(rules: readonly TrafficRule[]): string {
       : { mark: marksOf(target).maintenance, within: EVERYONE, except: bitsOfAll(allowed) },
   );
   const networks = new Set(all.flatMap(({ within, except }) => [...within, ...except]));
+  // If no IPv6 network contains a 6to4 address, HAProxy looks for it among the IPv4 networks.
+  if (networks.size > 0) networks.add("6");
   const lines = [...networks]
     .sort((one, other) => other.length - one.length)
     .map((bits) => {

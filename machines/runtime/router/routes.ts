@@ -11,6 +11,8 @@ export interface RouterSettings {
   readonly trustedProxies?: readonly string[];
   /** The only networks that get routes. By default, the firewall decides. */
   readonly routeCidrs?: readonly string[];
+  /** The only IPv6 networks that get routes. Without one, the router listens only on IPv4. Values from Terraform may turn out to be IPv4. */
+  readonly ipv6Cidrs?: readonly string[];
   /** Another authority gets other keys, so no certificate of a test server stays in use. */
   readonly acmeServer?: string;
   readonly keyVersion?: string;

@@ -5,3 +5,9 @@ export const CLOUDFLARE_NETWORKS: readonly string[] = `
 `
   .trim()
   .split(/\s+/);
+
+/** Its IPv6 networks, from which it may connect if a name has an AAAA record: https://www.cloudflare.com/ips-v6 */
+export const CLOUDFLARE_IPV6_NETWORKS: readonly string[] =
+  "2400:cb00::/32 2405:8100::/32 2405:b500::/32 2606:4700::/32 2803:f800::/32 2a06:98c0::/29 2c0f:f248::/32".split(
+    " ",
+  );

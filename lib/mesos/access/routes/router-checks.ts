@@ -40,7 +40,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   refuseUnknown(scope, "router", router, PROPERTIES);
   validateKind(scope, "router.cidrs", router.cidrs, { kind: "texts", isRequired: true });
   validateCidrs(scope, "router.cidrs", router.cidrs);
-  validateNetworks(scope, "router.trustedProxies", router.trustedProxies);
+  validateNetworks(scope, "router.trustedProxies", router.trustedProxies, { allowsIpv6: true });
   validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });
   validateKind(scope, "router.requestLog", router.requestLog, { kind: "flag" });
   for (const [name, range] of Object.entries(NUMBERS)) {

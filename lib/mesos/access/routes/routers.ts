@@ -5,7 +5,6 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
-import { parseNetwork } from "../../../contracts/ipv4";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { secretsHash } from "../../../private/secrets-hash";
 import { TerraformData } from "../../../private/terraform-data";
@@ -19,7 +18,7 @@ import { localStep, stepAccess } from "../../ssh/step";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { definitionText } from "../../workloads/task-definitions/task-definition";
-import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
+import { CLOUDFLARE_IPV6_NETWORKS, CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
 import { PublishedPorts } from "./published-ports";
 import { validateRouter } from "./router-checks";
 import { childOf } from "../../../private/shared-children";
@@ -297,15 +296,18 @@ export class Routers extends Construct {
         scaledGroups: this.props.scaledGroups?.(),
         plainBalancer: this.balancer?.isPlain || undefined,
       };
+    const ipv6Cidrs = mayBeIpv6(options.cidrs);
+    const cloudflare = [...CLOUDFLARE_NETWORKS, ...(ipv6Cidrs ? CLOUDFLARE_IPV6_NETWORKS : [])];
     const trustedProxies = [
       ...(options.trustedProxies ?? []),
-      ...(options.behindCloudflare ? CLOUDFLARE_NETWORKS : []),
+      ...(options.behindCloudflare ? cloudflare : []),
       ...(proxies ?? []),
     ];
     const { all } = this.published;
     return {
       ...common,
       trustedProxies,
+      ipv6Cidrs,
       requestLog: options.requestLog,
       requestLogDays: options.requestLogDays,
       requestLogMiB: options.requestLogMiB,
@@ -323,7 +325,7 @@ export class Routers extends Construct {
   private routeCidrs({ cidrs }: RouterOptions): string[] | undefined {
     const opened = this.published.all.filter(isWebPort).flatMap((one) => one.cidrs);
     if (opened.every((one) => cidrs.includes(one))) return undefined;
-    return cidrs.filter((one) => parseNetwork(one) !== undefined);
+    return cidrs;
   }
 
   /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */
@@ -355,6 +357,13 @@ export class Routers extends Construct {
     removal.addOverride("for_each", Lazy.anyValue({ produce }));
     return removal;
   }
+}
+
+/** The networks that are IPv6, and those that only Terraform knows. Undefined if there are none. */
+function mayBeIpv6(cidrs: string[]): string[] | undefined {
+  if (Token.isUnresolved(cidrs)) return cidrs;
+  const found = cidrs.filter((one) => one.includes(":") || Token.isUnresolved(one));
+  return found.length > 0 ? found : undefined;
 }
 
 function setUp(...args: string[]): string {

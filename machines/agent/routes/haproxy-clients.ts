@@ -1,0 +1,62 @@
+/** The lines of HAProxy's configuration that find a request's client, and compare it with networks. */
+import { bitsOf, networkText } from "../../../lib/contracts/networks";
+import type { RouterSettings } from "../../runtime/router/routes";
+
+/** The settings that say who may connect, and whose word counts. */
+export type ClientSettings = Pick<RouterSettings, "trustedProxies" | "routeCidrs" | "ipv6Cidrs">;
+
+/** A line has at most 64 words. */
+const VALUES_PER_LINE = 50;
+
+/** The bits of `::ffff:0:0/96`, where HAProxy looks for an IPv4 address among IPv6 networks. */
+const MAPPED = `6${"0".repeat(80)}${"1".repeat(16)}`;
+
+/** Behind Traefik or nginx-proxy, a visitor cannot send these headers, so applications believe them. */
+const DROP_CLAIMS =
+  "  http-request del-header '^x-(original-uri|forwarded-(ssl|prefix|server|uri|method|tls-client-cert(-info)?))$' -m reg";
+
+export function* acl(nameAndTest: string, values: readonly string[]): Iterable<string> {
+  for (let from = 0; from < values.length; from += VALUES_PER_LINE)
+    yield `  acl ${nameAndTest} ${values.slice(from, from + VALUES_PER_LINE).join(" ")}`;
+}
+
+/**
+ * An ACL that keeps the two families apart. HAProxy would find all IPv4 addresses in `::/0`, and the 6to4 address `2002:c000:201::` in
+ * `192.0.2.0/24`. So IPv4 networks go into `MAPPED`, and IPv6 networks leave that out. Texts that are no networks match nobody.
+ */
+function networks(name: string, sample: string, cidrs: readonly string[]): Iterable<string> {
+  const patterns = cidrs.flatMap((cidr) => {
+    const bits = bitsOf(cidr);
+    if (bits === undefined || bits.startsWith(MAPPED)) return [];
+    if (bits.startsWith("4")) return [`::ffff:${networkText(bits).split("/")[0]}/${95 + bits.length}`];
+    if (!MAPPED.startsWith(bits)) return [networkText(bits)];
+    return Array.from(MAPPED.slice(bits.length), (bit, at) =>
+      networkText(`${MAPPED.slice(0, bits.length + at)}${1 - Number(bit)}`),
+    );
+  });
+  return patterns.length > 0 ? acl(`${name} ${sample} -m ip`, patterns) : [`  acl ${name} always_false`];
+}
+
+/** For the frontend, after the answers that everyone gets. A host may have no firewall, so the router itself limits IPv6. */
+export function strangers({ routeCidrs, ipv6Cidrs = [] }: ClientSettings): string[] {
+  if (routeCidrs === undefined && ipv6Cidrs.length === 0) return [];
+  const admitted = ["127.0.0.1", "::1", ...(routeCidrs ?? ["0.0.0.0/0"]), ...ipv6Cidrs];
+  return [...networks("admitted", "src", admitted), "  use_backend none unless admitted"];
+}
+
+export function proxies({ trustedProxies = [] }: ClientSettings): string[] {
+  if (trustedProxies.length === 0) return [DROP_CLAIMS];
+  return [
+    ...networks("proxy", "src", trustedProxies),
+    `${DROP_CLAIMS} unless proxy`,
+    // All IPv4 addresses in the form of IPv6 are in one /64, and so would share a limit.
+    "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1),regsub(^::ffff:,),ipmask(32,128) if proxy",
+    "  http-request set-var(txn.scheme) str(https) if proxy { req.hdr(x-forwarded-proto) -i https }",
+  ];
+}
+
+/** For the backend of a route with `cidrs`. */
+export function networkCheck(cidrs: readonly string[]): string[] {
+  if (cidrs.includes("0.0.0.0/0") && !cidrs.some((one) => one.includes(":"))) return [];
+  return [...networks("allowed", "var(txn.client)", cidrs), "  http-request deny unless allowed"];
+}
