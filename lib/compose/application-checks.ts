@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
-import { validateNetworks } from "../network/cidr-checks";
+import { validateNetworks, validateRouteNetworks } from "../network/cidr-checks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
@@ -84,7 +84,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
   if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validatePortCidrs(scope, props);
-  validateRouteCidrs(scope, props);
+  validateRouteNetworks(scope, "routeCidrs", props.routeCidrs);
   validateKnown(scope, "applicationName", props.applicationName);
   for (const property of ["files", "envFiles", "profiles", "abandonedData"] as const) {
     validateKnownList(scope, property, props[property]);
@@ -115,12 +115,6 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
       `'${name}.mounts' must have ComposeMount.VOLUME, .UPLOAD, .FILES or .NONE, got ${got}`,
     );
   }
-}
-
-function validateRouteCidrs(scope: Construct, { routeCidrs }: ComposeApplicationProps): void {
-  validateNetworks(scope, "routeCidrs", routeCidrs, { allowsIpv6: true });
-  if (routeCidrs?.length === 0)
-    throw new ValidationError(scope, "'routeCidrs' must hold a network, got []; leave it out to accept all");
 }
 
 function validatePortCidrs(scope: Construct, { cluster, portCidrs }: ComposeApplicationProps): void {

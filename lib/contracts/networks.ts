@@ -37,3 +37,20 @@ export function contains(network: string, other: string): boolean {
   const outer = bitsOf(network);
   return outer !== undefined && bitsOf(other)?.startsWith(outer) === true;
 }
+
+/** Gives a test of whether one of these networks contains an address or another network. */
+export function containedIn(networks: readonly string[]): (other: string) => boolean {
+  const prefixes = new Set(networks.flatMap((one) => bitsOf(one) ?? []));
+  const lengths = [...new Set([...prefixes].map(({ length }) => length))];
+  return (other) => {
+    const bits = bitsOf(other);
+    return bits !== undefined && lengths.some((length) => prefixes.has(bits.slice(0, length)));
+  };
+}
+
+/** The networks that both lists cover. */
+export function commonNetworks(networks: readonly string[], within: readonly string[]): string[] {
+  const kept = networks.filter(containedIn(within));
+  const [isInside, isKept] = [containedIn(networks), containedIn(kept)];
+  return [...new Set([...kept, ...within.filter((one) => isInside(one) && !isKept(one))])];
+}

@@ -1,4 +1,5 @@
 /** The summary of each cluster in the comment `mesos` of a synthesized stack. */
+import type { Way } from "./exposure";
 
 /** Summary of a cluster and its tasks. */
 export interface ClusterSummary {
@@ -12,6 +13,8 @@ export interface ClusterSummary {
   /** Agents without a group, then each group. Counts may be unknown. */
   readonly agents: readonly AgentSummary[];
   readonly tasks: readonly TaskSummary[];
+  /** The table of exposure, for the tasks of this stack. */
+  readonly ways: readonly Way[];
   /** TCP ports of the masters that no task reaches. Absent unless masters run tasks. */
   readonly closedPorts?: readonly number[];
   /** Its `router.cidrs`. Absent behind a `LoadBalancer`, which has its own. */

@@ -1,5 +1,6 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
+import { ValidationError } from "../errors";
 import { validateKind } from "../private/property-kinds";
 import { parseNetwork } from "../contracts/ipv4";
 import { isIpv6Cidr } from "./ipv6";
@@ -39,4 +40,11 @@ export function validateNetworks(
       throw invalid(scope, property, 'hold networks like "2001:db8:1::/48"', cidr, fix);
     }
   }
+}
+
+/** Checks the networks that may use a route, if any are given. An empty list would admit nobody. */
+export function validateRouteNetworks(scope: Construct, property: string, cidrs: string[] | undefined): void {
+  validateNetworks(scope, property, cidrs, { allowsIpv6: true });
+  if (cidrs?.length === 0)
+    throw new ValidationError(scope, `'${property}' must hold a network, got []; leave it out to accept all`);
 }

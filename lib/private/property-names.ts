@@ -52,7 +52,7 @@ export const PROPERTY_NAMES = {
   PublishedPort: "port:number cidrs:[] taskPort:number protocol:PortProtocol keepClientAddress:boolean",
   RouteRateLimit: "requests:number periodSec:number path",
   RouteRedirect: "pattern location permanent:boolean",
-  RouterOptions: "cidrs:[] trustedProxies:[] behindCloudflare:boolean acmeEmail acmeServer dnsProvider dnsEnvironment:{} dnsVersion keyVersion sharedAddress requestLog:boolean requestLogDays:number requestLogMiB:number",
+  RouterOptions: "cidrs:[] routeCidrs:[] trustedProxies:[] behindCloudflare:boolean acmeEmail acmeServer dnsProvider dnsEnvironment:{} dnsVersion keyVersion sharedAddress requestLog:boolean requestLogDays:number requestLogMiB:number",
   ScalingGroupProps: "agentType minCount:number maxCount:number agentResources:MachineSize spot:boolean subnetIds:[] rootDiskGiB:number",
   ServiceCheckProps: "cluster:IMesosCluster address",
   SockShopProps: "cluster:IMesosCluster dependsOn:ITerraformDependable[] registry pinDigests:boolean cpus:number copies:number environment:{} startTimeoutSec:number monitoring:boolean monitoringOptions:MonitoringOptions clusterMetrics:boolean services:SockShopServiceOptions{} volumes:IVolume{} routes:TaskRoute[]",

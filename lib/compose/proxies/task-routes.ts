@@ -5,7 +5,7 @@ import { defined } from "../planning/service";
 import { NOBODY, type PlannedRoute } from "./planned-routes";
 import type { ComposeServiceOptions } from "../planning/compose-service-options";
 import type { PlannedService } from "../planning/plan";
-import { commonNetworks } from "./values";
+import { commonNetworks } from "../../contracts/networks";
 
 /**
  * The property `routes` for planned routes, with Terraform values in place of their secrets.

@@ -1,8 +1,8 @@
 /** Reads the values that all proxies have. Each function throws a `Refusal` for one that a route cannot take. */
-import { isIPv6 } from "node:net";
 import { HTPASSWD_LINE } from "../../contracts/router";
 import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
-import { cidrContains, cidrOf, formatCidr, parseNetwork } from "../../contracts/ipv4";
+import { cidrOf, formatCidr, parseNetwork } from "../../contracts/ipv4";
+import { commonNetworks } from "../../contracts/networks";
 import { formatIpv6Prefix, ipv6Prefix } from "../../network/ipv6";
 import { orRoutes, Refusal, type Setting } from "./settings";
 
@@ -60,34 +60,15 @@ export function networksFrom(
   if (texts.length > MOST_NETWORKS) throw refusal;
   const own = texts.map((text) => {
     const [, address = "", bits = "32"] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-    if (isIPv6(address)) return text;
+    const prefix = ipv6Prefix(text);
+    if (prefix !== undefined) return formatIpv6Prefix(prefix);
     const host = parseNetwork(`${address}/32`);
     if (host === undefined || Number(bits) > 32) throw refusal;
     return formatCidr(cidrOf(host.first, Number(bits)));
   });
-  const networks = commonNetworks(own, within);
+  // No visitor has the loopback address. IPv4 networks come first.
+  const common = commonNetworks(own, within).filter((one) => one !== "::1/128");
+  const networks = [false, true].flatMap((isIpv6) => common.filter((one) => one.includes(":") === isIpv6));
   if (networks.length === 0) throw refusal;
   return networks;
-}
-
-/** The networks that both lists cover. */
-export function commonNetworks(networks: readonly string[], within: readonly string[]): string[] {
-  const [inner = [], outer = []] = [networks, within].map((list) =>
-    list.flatMap((one) => parseNetwork(one) ?? []),
-  );
-  const ipv4 = inner.flatMap((own) =>
-    outer.some((one) => cidrContains(one, own)) ? [own] : outer.filter((one) => cidrContains(own, one)),
-  );
-  return [...new Set([...ipv4.map(formatCidr), ...commonIpv6(networks, within)])];
-}
-
-/** The IPv6 networks that both lists cover, without the loopback address, which no visitor has. */
-function commonIpv6(texts: readonly string[], within: readonly string[]): string[] {
-  const prefixesOf = (list: readonly string[]): string[] => list.flatMap((one) => ipv6Prefix(one) ?? []);
-  const [own, outer] = [prefixesOf(texts), prefixesOf(within)];
-  const covered = (inner: string[], others: string[]): string[] =>
-    inner.filter((one) => others.some((other) => one.startsWith(other)));
-  return [...covered(own, outer), ...covered(outer, own)]
-    .map(formatIpv6Prefix)
-    .filter((one) => one !== "::1/128");
 }

@@ -6,6 +6,15 @@ export interface RouterOptions {
    */
   readonly cidrs: string[];
   /**
+   * Networks that may use each route that has no `cidrs` of its own, at most 1000. Others get the status 403.
+   *
+   * It keeps sites private while `cidrs` is open for Let's Encrypt. The routers apply it, so it also covers the routes of other stacks
+   * and projects. To make one route public, give it `cidrs: ["0.0.0.0/0"]`.
+   *
+   * @default - all that reach the routers
+   */
+  readonly routeCidrs?: string[];
+  /**
    * Networks of your own proxies, at most 1000. For their requests, the client's address is the last one in `X-Forwarded-For`.
    *
    * @default - none; with a `LoadBalancer`, the networks of the VPC

@@ -13,6 +13,8 @@ export interface RouterSettings {
   readonly routeCidrs?: readonly string[];
   /** The only IPv6 networks that get routes. Without one, the router listens only on IPv4. Values from Terraform may turn out to be IPv4. */
   readonly ipv6Cidrs?: readonly string[];
+  /** The networks of routes that name none. */
+  readonly defaultCidrs?: readonly string[];
   /** Another authority gets other keys, so no certificate of a test server stays in use. */
   readonly acmeServer?: string;
   readonly keyVersion?: string;
@@ -78,6 +80,7 @@ export function orderedRoutes(services: readonly Service[], settings: RouterSett
       ...route,
       task,
       copies,
+      cidrs: route.cidrs ?? settings.defaultCidrs,
       certificate: certificateOf(route, settings),
     })),
   );

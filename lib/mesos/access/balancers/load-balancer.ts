@@ -115,6 +115,12 @@ export class LoadBalancer extends Construct {
     const { cluster, port, accessLogBucket, internetFacing = true } = props;
     keepPath(this, [`balancer ${cluster.clusterName} ${port}`]);
     cluster._launcher.servedPorts.add(port);
+    cluster._launcher.exposure.open(this, {
+      port,
+      cidrs: props.cidrs,
+      via: "load balancer",
+      name: this.node.path,
+    });
     if (leadsToRouters(props)) {
       const { vpcCidr, secondaryCidrs = [] } = cluster.network;
       const isPlain = props.certificateArn === undefined;

@@ -2,7 +2,7 @@ import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { type Cidr, cidrsOverlap, parseNetwork } from "../../../contracts/ipv4";
-import { validateCidrs, validateNetworks } from "../../../network/cidr-checks";
+import { validateCidrs, validateNetworks, validateRouteNetworks } from "../../../network/cidr-checks";
 import { refuseUnknown, validateKind } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import type { RouterOptions } from "../../node/router-options";
@@ -30,7 +30,7 @@ const TEXTS = {
 const NUMBERS = { requestLogDays: [1, 365], requestLogMiB: [8, 100_000] } as const;
 
 const PROPERTIES = [
-  ...["cidrs", "trustedProxies", "behindCloudflare", "dnsEnvironment", "requestLog"],
+  ...["cidrs", "routeCidrs", "trustedProxies", "behindCloudflare", "dnsEnvironment", "requestLog"],
   ...Object.keys({ ...TEXTS, ...NUMBERS }),
 ];
 
@@ -40,6 +40,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   refuseUnknown(scope, "router", router, PROPERTIES);
   validateKind(scope, "router.cidrs", router.cidrs, { kind: "texts", isRequired: true });
   validateCidrs(scope, "router.cidrs", router.cidrs);
+  validateRouteNetworks(scope, "router.routeCidrs", router.routeCidrs);
   validateNetworks(scope, "router.trustedProxies", router.trustedProxies, { allowsIpv6: true });
   validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });
   validateKind(scope, "router.requestLog", router.requestLog, { kind: "flag" });

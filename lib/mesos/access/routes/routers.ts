@@ -124,6 +124,11 @@ export class Routers extends Construct {
     return this.front?.balancer;
   }
 
+  /** Its construct path. */
+  public get balancerPath(): string | undefined {
+    return this.front?.path;
+  }
+
   /** Whether a load balancer in front of them passes connections on as they are. */
   public get hasNetworkBalancer(): boolean {
     return this.balancer !== undefined && this.balancer.proxies === undefined;
@@ -308,6 +313,7 @@ export class Routers extends Construct {
       ...common,
       trustedProxies,
       ipv6Cidrs,
+      defaultCidrs: options.routeCidrs,
       requestLog: options.requestLog,
       requestLogDays: options.requestLogDays,
       requestLogMiB: options.requestLogMiB,

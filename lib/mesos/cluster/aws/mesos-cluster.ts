@@ -335,6 +335,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#firewall.allowFromCidrs("agents", id, port, cidrs, why);
+    this._launcher.exposure.open(this, { port, cidrs });
   }
 
   /**
@@ -353,6 +354,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     validateIdentifier(this, "securityGroupId", securityGroupId);
     validateDescription(this, "why", why);
     this.#firewall.allowFromGroup("agents", id, port, securityGroupId, why);
+    this._launcher.exposure.open(this, { port, cidrs: [], via: "security group", name: id });
   }
 
   /**

@@ -141,6 +141,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#open.push({ id, port, cidrs, why });
+    this._launcher.exposure.open(this, { port, cidrs });
   }
 
   /**

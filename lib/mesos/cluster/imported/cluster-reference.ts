@@ -60,6 +60,7 @@ export function referenceTo(shared: SharedCluster, options: ClusterReferenceOpti
       mirror,
       volumeAgents: shared.volumeAgents,
       entrance: shared.entrance,
+      routeAccess: shared.routeAccess,
       agentGroupId: shared.agentGroupId,
     },
   };

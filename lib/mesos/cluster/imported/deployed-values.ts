@@ -46,6 +46,7 @@ export class DeployedValues {
       agentGroupId: this.text("shared", "agent_group"),
       agentRoleArns: (group = ALL_AGENTS) => roles.get(group) ?? [],
       entrance: () => entrance,
+      routeAccess: () => shared.route_access,
     };
   }
 

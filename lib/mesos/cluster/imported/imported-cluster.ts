@@ -111,7 +111,14 @@ export interface ClusterReference {
   /** Details that attributes cannot express, such as groups of agents. */
   readonly launcher?: Pick<
     LauncherProps,
-    "agents" | "volumeAgents" | "agentGroupId" | "agentRoleArns" | "mirror" | "entrance" | "borrowed"
+    | "agents"
+    | "volumeAgents"
+    | "agentGroupId"
+    | "agentRoleArns"
+    | "mirror"
+    | "entrance"
+    | "routeAccess"
+    | "borrowed"
   >;
   /** A check for which all resources wait. */
   readonly check?: TerraformData;

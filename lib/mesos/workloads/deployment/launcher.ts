@@ -14,6 +14,7 @@ import { removeStaleSecrets } from "../images/build-files";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
 import { Preparations, StartOrder } from "./preparations";
+import { Exposure } from "../../access/exposure/exposure";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Entrance, Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
@@ -76,6 +77,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly tasks: DeclaredTasks;
   /** Their routes and published ports. */
   public readonly routes: DeclaredRoutes;
+  /** The ways from outside to their ports. */
+  public readonly exposure: Exposure;
   /** Stops them when they leave the program. */
   public readonly teardown: Teardown;
   /** Records their deploys, and refuses older commits. */
@@ -107,6 +110,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.masterRoleArn = props.masterRoleArn;
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
+    this.exposure = new Exposure(scope, this.tasks, props);
     this.teardown = new Teardown(this, "Teardown", {
       ...props,
       launcherRoot: this.root,
@@ -132,6 +136,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     const { clusterName, hosts, agents, openPorts, routers } = this.props;
     return {
       ...clusterSummary(clusterName, hosts.length, agents, this.tasks.specs),
+      ways: this.exposure.ways,
       routerCidrs: routers?.balancer?.proxies === undefined ? routers?.options?.cidrs : undefined,
       ...(this.props.lacksFirewall && { lacksFirewall: true }),
       open: openPorts?.map(({ port, cidrs }) => ({ port, cidrs })),
@@ -176,7 +181,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   public get shared(): SharedCluster {
     const { routers, entrance } = this.props;
     const own = (stack: TerraformStack) => routers?.entranceFrom(stack, () => this.output.urlIn(stack)) ?? {};
-    return { ...this.props, entrance: entrance ?? own };
+    return { ...this.props, entrance: entrance ?? own, routeAccess: () => this.exposure.shared };
   }
 
   /** The way to the routes, with values for this stack. Call it at synth. */

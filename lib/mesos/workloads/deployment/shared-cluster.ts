@@ -1,4 +1,5 @@
 import type { TerraformStack } from "cdktf";
+import type { RouteAccess } from "../../access/exposure/ingress";
 import type { Entrance } from "../../access/routes/routers";
 import { known } from "../../../private/value-checks";
 import type { MesosHost } from "../../ssh/mesos-host";
@@ -34,6 +35,8 @@ export interface SharedCluster {
   readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
   /** Gives the way to the routes, with values for that stack, if it is known. */
   readonly entrance?: (stack: TerraformStack) => Entrance;
+  /** Gives the settings that decide who reaches the routes, without Terraform values, if they are known. */
+  readonly routeAccess?: () => RouteAccess | undefined;
 }
 
 /** The part of a cluster's output that only `MesosCluster.fromProject` reads. */
@@ -48,6 +51,7 @@ export interface SharedOutput extends Pick<SharedCluster, "options" | "agents" |
   /** In the order of the output's `agents`. */
   readonly volume_agents?: readonly SharedAgent[];
   readonly entrance?: Entrance;
+  readonly route_access?: RouteAccess;
 }
 
 /** A `VolumeAgent` in that output. Only a `CloudAgent` has a zone. */
@@ -84,5 +88,6 @@ export function sharedOutput(cluster: SharedCluster, home: TerraformStack): Shar
       }),
     ),
     entrance: cluster.entrance?.(home),
+    route_access: cluster.routeAccess?.(),
   };
 }

@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
-import { validateNetworks } from "../../../network/cidr-checks";
+import { validateRouteNetworks } from "../../../network/cidr-checks";
 import { validateKind, validateKnownText } from "../../../private/property-kinds";
 import { validateSecret } from "../../../private/secret-check";
 import { HealthCheck } from "./health-check";
@@ -94,13 +94,7 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
 }
 
 function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: TaskRoute): void {
-  validateNetworks(scope, "routes.cidrs", cidrs, { allowsIpv6: true });
-  if (cidrs?.length === 0) {
-    throw new ValidationError(
-      scope,
-      "'routes.cidrs' must hold a network, got []; leave it out to accept all",
-    );
-  }
+  validateRouteNetworks(scope, "routes.cidrs", cidrs);
   if (typeof password === "object") {
     throw new ValidationError(
       scope,

@@ -1,0 +1,73 @@
+import { TerraformStack } from "cdktf";
+import type { IConstruct } from "constructs";
+import type { Way } from "../../../contracts/exposure";
+import type { DeclaredTasks } from "../../workloads/deployment/declared-tasks";
+import type { Routers } from "../routes/routers";
+import {
+  hostPortIngress,
+  listed,
+  type Opening,
+  type RouteAccess,
+  routeAccess,
+  routerIngress,
+  withoutTokens,
+} from "./ingress";
+import { type OwnProxy, waysTo } from "./ways";
+
+/** Properties for `Exposure`. */
+export interface ExposureProps {
+  /** The routers, unless the cluster is imported. */
+  readonly routers?: Routers;
+  /** Set for hosts with `firewall: false`. */
+  readonly lacksFirewall?: boolean;
+  /** Gives the access to the routes of an imported cluster, if that is known. */
+  readonly routeAccess?: () => RouteAccess | undefined;
+}
+
+/** Collects what a program opens on a cluster, and gives the ways to the tasks of one stack. Read it at synth, when all is declared. */
+export class Exposure {
+  /** By the names of their tasks. */
+  public readonly proxies = new Map<string, OwnProxy>();
+  private readonly openings: Opening[] = [];
+
+  constructor(
+    private readonly cluster: IConstruct,
+    private readonly tasks: DeclaredTasks,
+    private readonly props: ExposureProps,
+  ) {}
+
+  /** Notes that a construct opens a port of the agents. */
+  public open(scope: IConstruct, opening: Opening): void {
+    const cidrs = listed(opening.cidrs);
+    const isOwn = TerraformStack.of(scope) === TerraformStack.of(this.cluster);
+    this.openings.push({ ...opening, cidrs: isOwn ? cidrs : withoutTokens(cidrs) });
+  }
+
+  /** The table of exposure. */
+  public get ways(): Way[] {
+    const { routers, lacksFirewall } = this.props;
+    return waysTo(this.tasks.specs, {
+      routes: this.routeAccess,
+      proxies: this.proxies,
+      publishedPort: (cidrs) => routerIngress(cidrs, routers),
+      hostPort: (port) => routers && hostPortIngress(port, this.openings, lacksFirewall),
+    });
+  }
+
+  /** The access to the routes, for other stacks and projects. */
+  public get shared(): RouteAccess | undefined {
+    const access = this.routeAccess;
+    return (
+      access && {
+        ...access,
+        ingress: access.ingress.map((one) => ({ ...one, cidrs: withoutTokens(one.cidrs) })),
+        routeCidrs: access.routeCidrs && withoutTokens(access.routeCidrs),
+      }
+    );
+  }
+
+  private get routeAccess(): RouteAccess | undefined {
+    const { routers, lacksFirewall, routeAccess: imported } = this.props;
+    return routers ? routeAccess(routers, this.openings, lacksFirewall) : imported?.();
+  }
+}
