@@ -19,6 +19,8 @@ export interface KnownRules {
   readonly all: readonly TrafficRule[];
   /** Those that hold for the command's environment. */
   readonly current: readonly TrafficRule[];
+  /** Whether the cluster has `router.trustedProxies` or `router.behindCloudflare`. */
+  readonly isBehindProxy: boolean;
 }
 
 /** @throws LauncherError if no master answers */
@@ -33,7 +35,8 @@ export async function askRules(cluster: DeployedCluster): Promise<KnownRules> {
   );
   const isOwn = ({ kind, target, environment }: TrafficRule): boolean =>
     kind === "block" ? [undefined, blockScope(cluster)].includes(environment) : isInScope(cluster, target);
-  return { now, all, current: all.filter((rule) => holds(rule, now) && isOwn(rule)) };
+  const current = all.filter((rule) => holds(rule, now) && isOwn(rule));
+  return { now, all, current, isBehindProxy: results.some((one) => one.isBehindProxy) };
 }
 
 /** The environment for whose routes the command's blocks are. Production's are for the whole cluster. */
@@ -47,12 +50,15 @@ export function ruleText({
   target,
   environment,
   allowed = [],
+  successors,
   until,
   time,
   person,
 }: TrafficRule): string {
   const parts = [
-    kind === "block" ? `${target} is blocked` : `${target} is in maintenance`,
+    target,
+    successors && ` (now ${successors.join(", ")})`,
+    kind === "block" ? " is blocked" : " is in maintenance",
     environment && ` in ${environment}`,
     until && ` until ${localTime(until)}`,
     allowed.length > 0 && `, except for ${allowed.join(", ")}`,

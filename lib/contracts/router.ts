@@ -29,3 +29,19 @@ export interface Uncertified {
 /** A user with a password hash that the routers accept. A higher cost of bcrypt would stall HAProxy. */
 export const HTPASSWD_LINE =
   /^[!-9;-~]{1,64}:(?:\$(?:apr1|1)\$[./A-Za-z\d]{1,8}\$[./A-Za-z\d]{22}|\$2[aby]\$(?:0[4-9]|1[0-2])\$[./A-Za-z\d]{53}|\$[56]\$[./A-Za-z\d]{1,16}\$[./A-Za-z\d]{43,86}|\{SHA\}[+/A-Za-z\d]{27}=)$/;
+
+/** Identifies a route on its cluster, like `shop.example.com/admin`, or `*` without a host. */
+export function routeKey({
+  host = "*",
+  path = "",
+}: {
+  readonly host?: string;
+  readonly path?: string;
+}): string {
+  return host + path;
+}
+
+/** Identifies a published port on its cluster, like `tcp 5432`. */
+export function portKey({ protocol, port }: { readonly protocol: string; readonly port: number }): string {
+  return `${protocol} ${port}`;
+}

@@ -1,4 +1,7 @@
 /** The blocks and the maintenance that the command `traffic` sets. `traffic --json` prints these keys. */
+import type { Routes } from "./declaration-format";
+import { sha256 } from "./hash";
+import { portKey, routeKey } from "./router";
 
 /** Begins the names of the `HandOver` records that have rules. */
 export const RULES_PREFIX = "traffic.";
@@ -30,6 +33,13 @@ export interface TrafficRule {
   readonly environment?: string;
   /** The addresses and networks that pass a maintenance. */
   readonly allowed?: readonly string[];
+  /**
+   * The `entrancesOf` its services since a maintenance began, sorted. They stay closed if another service takes them. The masters add them,
+   * also to a rule of an earlier release.
+   */
+  readonly entrances?: readonly string[];
+  /** The new services that have taken one of them, as after a rename, sorted. They are in maintenance as a whole. */
+  readonly successors?: readonly string[];
   /** When it was set or ended. It is later than that of the rule that it replaces, whatever the clocks say. */
   readonly time: number;
   readonly until?: number;
@@ -52,19 +62,74 @@ export function mergedRules(all: readonly TrafficRule[], now: number): TrafficRu
   const sorted = [...all].sort(
     (one, other) => one.time - other.time || (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1),
   );
-  return [...new Map(sorted.map((rule) => [keyOf(rule), rule])).values()].flatMap((rule) => {
+  const latest = new Map<string, TrafficRule>();
+  for (const rule of sorted) {
+    const before = latest.get(keyOf(rule));
+    // Each master extends its own copy of a maintenance.
+    latest.set(keyOf(rule), before?.time === rule.time ? extended(rule, before) : rule);
+  }
+  return [...latest.values()].flatMap((rule) => {
     if (now < (rule.until ?? Infinity) + KEPT_SEC) return rule;
     return rule.kind === "maintenance" ? { ...rule, isEnded: true as const } : [];
   });
 }
 
-/** The parts of a router's verdict on a client that concern a service. The name of its environment is its first word, or its first two. */
-export function marksOf(service: string): { readonly blocks: string[]; readonly maintenance: string } {
-  const environments = new Set([1, 2].map((words) => service.split("-", words).join("-")));
-  return { blocks: [undefined, ...environments].map(blockMark), maintenance: `/maintenance:${service}/` };
+/** A maintenance that also covers these. */
+export function extended(
+  { entrances = [], successors = [], ...rule }: TrafficRule,
+  more: Pick<TrafficRule, "entrances" | "successors">,
+): TrafficRule {
+  const union = (own: readonly string[], others: readonly string[] = []) =>
+    own.length + others.length === 0 ? undefined : [...new Set([...own, ...others])].sort();
+  return {
+    ...rule,
+    entrances: union(entrances, more.entrances),
+    successors: union(successors, more.successors),
+  };
 }
 
-/** The part of a verdict that blocks a client, everywhere or in one environment. */
-export function blockMark(environment?: string): string {
+/** The keys of the routes and published ports that lead to a service. A redirect does not. */
+export function entrancesOf({ routes = [], ports = [] }: Routes = {}): string[] {
+  return [
+    ...routes.filter(({ redirectTo }) => redirectTo === undefined).map(routeKey),
+    ...ports.map(portKey),
+  ];
+}
+
+/** The services that a maintenance covers as a whole. */
+export function servicesOf({ target, successors = [] }: TrafficRule): string[] {
+  return [target, ...successors];
+}
+
+/** The parts of a router's verdict that a rule adds for the clients that it refuses. */
+export function marksFrom(rule: TrafficRule): string[] {
+  if (rule.kind === "block") return [blockMark(rule.environment)];
+  return [...servicesOf(rule).map(serviceMark), ...(rule.entrances ?? []).map(entranceMark)];
+}
+
+/**
+ * The parts of a verdict that concern a route or a published port. The name of its environment is the first word of its service, or the
+ * first two.
+ *
+ * @param entrance its `routeKey` or `portKey`; blocks do not depend on it
+ */
+export function marksOf(service: string, entrance = ""): Record<"blocks" | "maintenance", string[]> {
+  const environments = new Set([1, 2].map((words) => service.split("-", words).join("-")));
+  return {
+    blocks: [undefined, ...environments].map(blockMark),
+    maintenance: [serviceMark(service), entranceMark(entrance)],
+  };
+}
+
+function blockMark(environment?: string): string {
   return environment === undefined ? "/block/" : `/block:${environment}/`;
+}
+
+function serviceMark(service: string): string {
+  return `/maintenance:${service}/`;
+}
+
+/** A hash, because a path has slashes, and each network's verdict repeats it. */
+function entranceMark(entrance: string): string {
+  return `/at:${sha256(entrance).slice(0, 12)}/`;
 }

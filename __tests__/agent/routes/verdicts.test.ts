@@ -48,6 +48,24 @@ describe("blocks and maintenance on an agent", () => {
     expect(verdictsOf(agent)).toEqual([]);
   });
 
+  it("close a published port after a reboot too, until their time", async () => {
+    const ports = [{ protocol: "tcp", port: 8000, taskPort: 80, cidrs: ["0.0.0.0/0"] }];
+    const before = await ruled(
+      { kind: "maintenance", target: "web", allowed: ["192.0.2.8"], until: 120 },
+      { kind: "block", target: "192.0.2.7", until: 60 },
+    );
+    const agent = before.rebooted(30);
+    agent.restart();
+    await agent.feed({ ...LINES, routes: routeLine("web", { ports }) });
+    const named = () => agent.files.read(`${PATHS.ports}.nft`)?.match(/192\.0\.2\.\d/g) ?? [];
+
+    expect(named()).toEqual(["192.0.2.7", "192.0.2.8"]);
+    await agent.clock.pass(31);
+    expect(named()).toEqual(["192.0.2.8"]);
+    await agent.clock.pass(60);
+    expect(named()).toEqual([]);
+  });
+
   it("hold after a reboot until a master sends others", async () => {
     const agent = (await ruled({ kind: "maintenance", target: "web" })).rebooted(7200);
     agent.restart();

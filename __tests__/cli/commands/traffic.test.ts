@@ -13,12 +13,13 @@ const NOW = 1_800_000_000;
 const REPLICAS = [
   { service: "blog-web", application: "blog", routed: true },
   { service: "blog-db", application: "blog", routed: true },
+  { service: "blog-worker", application: "blog" },
   { service: "staging-blog-web", application: "staging-blog", routed: true },
 ];
-const DECLARED = REPLICAS.map(({ service: name }) => ({
-  name,
-  routes: name.endsWith("web") ? { routes: [{ port: 80 }] } : { ports: [{ port: 5432 }] },
-}));
+const tcp = (port: number) => ({ protocol: "tcp", port });
+/** The routes, the published ports and the host ports of services. */
+let ways: Record<string, { routes?: object[]; ports?: object[]; hostPorts?: number[] }>;
+let isBehindProxy: boolean;
 let rules: TrafficRule[];
 let late: string[];
 
@@ -29,9 +30,13 @@ async function traffic(line: string, chosen = "production"): Promise<string> {
   answerRequests((request, params) => {
     if (request === "add-traffic-rules") rules.push(...(params.rules as TrafficRule[]));
     return {
-      "traffic-rules": { now: NOW, rules },
+      "traffic-rules": { now: NOW, rules, isBehindProxy },
       status: REPLICAS,
-      declarations: DECLARED,
+      declarations: REPLICAS.map(({ service: name, application }) => ({
+        name,
+        spec: { application, hostPorts: ways[name]?.hostPorts },
+        routes: ways[name],
+      })),
       "late-routers": late,
     }[request as string];
   });
@@ -44,7 +49,16 @@ async function traffic(line: string, chosen = "production"): Promise<string> {
 
 const listed = async (chosen?: string) => JSON.parse(await traffic("--json", chosen)) as TrafficRule[];
 
-beforeEach(() => ([rules, late] = [[], []]));
+const warnings = () => jest.mocked(warn).mock.calls.map(([text]) => text);
+
+beforeEach(() => {
+  [rules, late, isBehindProxy] = [[], [], false];
+  ways = {
+    "blog-web": { routes: [{ host: "blog.lan", path: "", port: 80 }] },
+    "blog-db": { ports: [tcp(5432)] },
+    "staging-blog-web": { routes: [{ host: "staging.lan", path: "", port: 80 }] },
+  };
+});
 afterEach(() => (process.exitCode = undefined));
 
 describe("the command traffic", () => {
@@ -74,18 +88,70 @@ describe("the command traffic", () => {
     ]);
   });
 
-  it("turns maintenance on for the services of an application that have routes, without an end", async () => {
+  it("turns maintenance on for the services of an application that have routes or ports, without an end", async () => {
     await traffic("maintenance blog --allow 192.0.2.1 --allow 2001:db8::/64");
 
-    expect(await listed()).toEqual([
-      {
+    expect(await listed()).toEqual(
+      ["blog-db", "blog-web"].map((target) => ({
         kind: "maintenance",
-        target: "blog-web",
+        target,
         allowed: ["192.0.2.1", "2001:db8::/64"],
         time: NOW,
         person: expect.any(String),
-      },
-    ]);
+      })),
+    );
+  });
+
+  it("names the ways that it leaves open", async () => {
+    ways["blog-worker"] = { hostPorts: [8080] };
+    ways["blog-db"] = { ports: [tcp(443)] };
+    isBehindProxy = true;
+    const [hostPort, hidden, proxy] = [
+      "not covered: host port 8080 of blog-worker, and any load balancer",
+      "not covered: clients that come through your trusted proxy to tcp 443 of blog-db",
+      "not covered: requests that the proxy blog-db passes on",
+    ].map((text) => expect.stringContaining(text) as string);
+    const gaps = (line: string, chosen?: string) => traffic(line, chosen).then(warnings);
+
+    expect(await gaps("block 192.0.2.1")).toEqual([hostPort, hidden]);
+    expect(await gaps("block 192.0.2.1", "staging")).toEqual([]);
+    expect(await gaps("maintenance web")).toEqual([proxy]);
+    expect(await gaps("maintenance blog")).toEqual([hostPort]);
+    expect(await gaps("maintenance blog --end")).toEqual([]);
+    await expect(traffic("maintenance worker")).rejects.toThrow("host port 8080");
+  });
+
+  describe("after the routes of a maintenance have gone to another service", () => {
+    const SET = { kind: "maintenance", time: NOW - 60, entrances: ["blog.lan", "tcp 5432"] } as const;
+    const RENAMED = { ...SET, target: "blog-old", entrances: ["blog.lan"], successors: ["blog-web"] };
+
+    it.each(["web", "blog", "blog-old"])("ends that of a renamed service by the name %s", async (name) => {
+      rules = [RENAMED];
+      expect(await traffic("")).toMatch(/^blog-old \(now blog-web\) is in maintenance/);
+
+      expect(await traffic(`maintenance ${name} --end`)).toMatch(
+        /the maintenance of blog-(web|old) has ended/,
+      );
+      expect(await listed()).toEqual([]);
+    });
+
+    it("replaces it by the new name", async () => {
+      rules = [RENAMED];
+      await traffic("maintenance web --allow 192.0.2.1");
+
+      expect(await listed()).toMatchObject([{ target: "blog-web", allowed: ["192.0.2.1"] }]);
+    });
+
+    it("keeps a moved port closed, and opens only that by the name of its new service", async () => {
+      rules = [{ ...SET, target: "blog-web" }];
+      await traffic("maintenance web --for 1h");
+      expect(await traffic("")).toMatch(/\n {2}it also covers tcp 5432, now of blog-db$/);
+      await traffic("maintenance db --end");
+
+      expect(await listed()).toMatchObject([
+        { target: "blog-web", entrances: ["blog.lan"], until: NOW + 3600 },
+      ]);
+    });
   });
 
   it("ends the maintenance of a service that was removed", async () => {
@@ -123,7 +189,7 @@ describe("the command traffic", () => {
     ["block ::ffff:0:0/96", "at most a /8"],
     ["block 192.0.2.1 --for 0s", "from 1s to 365d"],
     ["block 192.0.2.1 --allow 192.0.2.2", "--allow is for maintenance"],
-    ["maintenance db", "needs a service with routes"],
+    ["maintenance worker", "needs a service with routes or published ports"],
     ["maintenance staging-blog-web", "must be a deployed service"],
     ["--end", "need block or maintenance"],
   ])("refuses %s", async (line, message) => {

@@ -1,9 +1,13 @@
 import { generationAt } from "../../../lib/contracts/generation";
 import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { writeClaims } from "../../../machines/launcher/commands/owners";
+import { markOutgoing, offerRoutes } from "../../../machines/launcher/commands/services/outgoing";
+import { stopService } from "../../../machines/launcher/commands/services/stop-service";
 import type { Launcher } from "../../../machines/launcher/daemon/part";
 import type { TopicWriter } from "../../../machines/launcher/feed/broadcast";
 import { readService } from "../../../machines/launcher/model/declared";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
+import { installRoutes } from "../../../machines/launcher/routes/service-routes";
 import { Sources } from "../../../machines/launcher/routes/sources";
 import { TrafficRules } from "../../../machines/launcher/traffic/keeper";
 import type { Rows } from "../../../machines/runtime/feed/table";
@@ -121,10 +125,71 @@ describe("blocks and maintenance on the masters", () => {
   it.each<Partial<TrafficRule>>([
     { target: "web\nb" },
     { allowed: ["all"] },
+    { successors: ["web\nb"] },
     { kind: "block", until: 1 },
     { kind: "block", target: "192.0.2.1" },
   ])("are refused with %j", async (wrong) => {
     await expect(new RuledHost().add({ ...CLOSED, ...wrong })).rejects.toThrow("this is no rule");
+  });
+});
+
+describe("maintenance during a deploy", () => {
+  const lineOf = (name: string, paths: string[], ports: object[] = []): string =>
+    `${name} ${JSON.stringify({ routes: paths.map((path) => ({ host: "shop.lan", path })), ports })}`;
+  const ruleOn = async (host: RuledHost) => (await host.request("traffic-rules", {})).result.rules[0];
+  let host: RuledHost;
+
+  beforeEach(async () => {
+    host = new RuledHost();
+    await installRoutes(host, "web", lineOf("web", ["", "/api"]));
+    // As the release before has stored it.
+    host.files.put(`${host.paths.root}/traffic-rules.json`, JSON.stringify([CLOSED]));
+  });
+
+  it("passes to a renamed service, with all that it gains, before the routers get its routes", async () => {
+    markOutgoing(host, "web");
+    writeClaims(host, "web", [{ id: "1", stack: "shop", kind: "service", hasLeft: true }]);
+    await offerRoutes(host, "front", lineOf("front", ["", "/new"], [{ protocol: "tcp", port: 8000 }]));
+
+    expect(await ruleOn(host)).toEqual({
+      ...CLOSED,
+      entrances: ["shop.lan", "shop.lan/api", "shop.lan/new", "tcp 8000"],
+      successors: ["front"],
+    });
+  });
+
+  it("passes on also if the old service is removed first, and again at the next rename", async () => {
+    for (const [old, next] of [
+      ["web", "front"],
+      ["front", "shop"],
+    ] as const) {
+      await host.run("stop-service", stopService, [old]);
+      await offerRoutes(host, next, lineOf(next, [""]));
+    }
+
+    expect((await ruleOn(host))?.successors).toEqual(["front", "shop"]);
+  });
+
+  it("keeps only the moved route closed at a service that has others", async () => {
+    await offerRoutes(host, "api", lineOf("api", ["/v2"]));
+    await offerRoutes(host, "web", lineOf("web", [""]));
+    await offerRoutes(host, "api", lineOf("api", ["/v2", "/api"]));
+
+    expect(await ruleOn(host)).toEqual({ ...CLOSED, entrances: ["shop.lan", "shop.lan/api"] });
+  });
+
+  it("tells a master that has missed the rename, and ends there too", async () => {
+    const late = await new RuledHost().add({ ...CLOSED, entrances: ["a.lan"] });
+    await offerRoutes(host, "web", undefined);
+    await offerRoutes(host, "front", lineOf("front", [""]));
+    late.others = [await host.run10Seconds()];
+
+    expect(await ruleOn(await late.run10Seconds())).toMatchObject({
+      entrances: ["a.lan", "shop.lan", "shop.lan/api"],
+      successors: ["front"],
+    });
+    await host.add({ kind: "maintenance", target: "web", time: 101, isEnded: true });
+    expect((await late.run10Seconds()).fed).toEqual([]);
   });
 });
 

@@ -3,9 +3,10 @@ import { once } from "node:events";
 import * as http from "node:http";
 import * as net from "node:net";
 import { LoopbackFeed } from "../../../development/kernel-agent/loopback-feed";
-import { REPLICAS, ROUTES, rowsOfLines } from "../../../machines/runtime/feed/route-tables";
+import { REPLICAS, ROUTES, rowsOfLines, TRAFFIC_RULES } from "../../../machines/runtime/feed/route-tables";
 import { FEED_PORT } from "../../../lib/contracts/ports";
 import { ROUTER_HEALTH_PATH } from "../../../lib/contracts/router";
+import { keyOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { programText } from "../../../lib/machine/programs";
 import { routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";
 import {
@@ -45,6 +46,14 @@ async function publish(ports: PublishedPort[], replicas: string[], routes: objec
   feed.topic.set(REPLICAS, rowsOfLines(replicas.map(line).join("\n") || "db"));
   await feed.publish();
 }
+
+async function rule(...rules: Omit<TrafficRule, "time">[]): Promise<void> {
+  feed.topic.set(TRAFFIC_RULES, new Map(rules.map((one) => [keyOf(one), { ...one, time: 1 }])));
+  await feed.publish();
+}
+
+const block = (target: string, environment?: string) =>
+  ({ kind: "block", target, environment, until: Date.now() / 1000 + 3600 }) as const;
 
 async function connect(from = OFFICE, port = DB.port, to = AGENT): Promise<net.Socket> {
   const socket = await outside.connect(port, from, to);
@@ -211,6 +220,61 @@ describe("published ports, with the real kernel and HAProxy", () => {
     await becomes(newConnections, [`${ONE}:5432`]);
   });
 
+  describe("under blocks and maintenance", () => {
+    beforeAll(() => publish([DB, DNS], [ONE]));
+    afterEach(() => rule());
+
+    it.each([
+      ["a block", [block("192.0.2.32/28"), block(HOME), block("2001:db8::/32"), block(OFFICE, "staging")]],
+      ["maintenance", [{ kind: "maintenance", target: "db", allowed: [OFFICE, "2001:db8::/64"] }]],
+      [
+        "maintenance that has followed them",
+        [{ kind: "maintenance", target: "old", allowed: [OFFICE], entrances: ["tcp 15432"] }],
+      ],
+    ] as const)("refuse only the clients of %s, and end their connections", async (_, rules) => {
+      const [office, home] = [await connect(OFFICE), await connect(HOME)];
+      await rule(...rules);
+
+      await expect(ask(home)).rejects.toThrow("ECONNRESET");
+      await expect(connect(HOME)).rejects.toThrow("ECONNREFUSED");
+      expect([await ask(office), await ask(await connect(OFFICE))]).toEqual(
+        Array(2).fill(expect.stringMatching(ONE)),
+      );
+      await rule();
+      expect(await ask(await connect(HOME))).toMatch(ONE);
+    });
+
+    it("stay open during the maintenance of another service, and to no stranger in --allow", async () => {
+      await rule(
+        { kind: "maintenance", target: "web" },
+        { kind: "maintenance", target: "db", allowed: ["192.0.2.0/24"] },
+      );
+
+      expect(await ask(await connect(HOME))).toMatch(ONE);
+      await expect(connect(STRANGER)).rejects.toThrow("ECONNREFUSED");
+    });
+
+    it("drop the datagrams of a flow that began before", async () => {
+      await publish([{ ...DNS, taskPort: 5354 }], [`${ONE} 0,udp/5354`]);
+      const [server, home, office] = [
+        await tasks.bindUdp(ONE, 5354),
+        await outside.bindUdp(HOME),
+        await outside.bindUdp(OFFICE),
+      ];
+      const send = (client: UdpSocket, text: string) =>
+        new Promise((sent) => client.send(text, 53, AGENT, sent));
+      const got: string[] = [];
+      server.on("message", (text) => got.push(String(text)));
+      await send(home, "before");
+      await becomes(() => got, ["before"]);
+      await rule(block(HOME));
+      await send(home, "blocked");
+      await send(office, "other");
+
+      await becomes(() => got, ["before", "other"]);
+    });
+  });
+
   describe("that keep the client's address", () => {
     const HTTP = { ...DB, port: 80, keepClientAddress: true };
 
@@ -249,6 +313,22 @@ describe("published ports, with the real kernel and HAProxy", () => {
       socket.write("GET / HTTP/1.0\r\n\r\n");
 
       expect(String(await once(socket, "data"))).toMatch(/^HTTP\S+ 404/);
+    });
+
+    it("close for maintenance, but neither to tasks nor to the router's own checks", async () => {
+      await rule({ kind: "maintenance", target: "db", allowed: ["2001:db8::/64"] });
+      try {
+        for (const port of [80, 443]) await expect(connect(HOME, port)).rejects.toThrow("ECONNREFUSED");
+        const socket = await tasks.connect(443, TWO, AGENT);
+        sockets.push(socket.on("error", () => undefined));
+
+        expect(await ask(socket)).toMatch(ONE);
+        expect(await machine.output(`curl --silent --noproxy '*' 127.0.0.1${ROUTER_HEALTH_PATH}`)).toBe(
+          "healthy\n",
+        );
+      } finally {
+        await rule();
+      }
     });
 
     it("let a task call its public URL", async () => {

@@ -421,6 +421,16 @@ describe("blocks and maintenance", () => {
     expect(await statuses("http://staging.lan/", all)).toEqual([200, 200, 200, 403, 200, 200]);
   });
 
+  it("keep a route in maintenance that has gone to another service, and all routes of a successor", async () => {
+    const asked = ["web.lan/", "shop.example.com/", "staging.lan/"];
+    const all = () => Promise.all(asked.map(async (url) => (await router.ask(`http://${url}`)).status));
+    await router.rule({ kind: "maintenance", target: "old", entrances: ["web.lan"] });
+    expect(await all()).toEqual([503, 200, 200]);
+
+    await router.rule({ kind: "maintenance", target: "old", successors: ["web"] });
+    expect(await all()).toEqual([503, 503, 200]);
+  });
+
   it("show the page of maintenance to all but those who may pass, also after a reload", async () => {
     const allowed = ["127.0.4.0/24", "2001:db8:4::/64"];
     await router.rule(

@@ -142,6 +142,10 @@ describe("the simulated router", () => {
       expect(String((await once(client, "message"))[0])).toBe("got hello");
       expect(await (await fetch(`http://127.0.0.1:${tcp}/a`)).text()).toBe("192.0.2.1 /a");
       expect(await ports.follow()).toEqual([]);
+
+      nodes.write(agent, `${RUN}/copies`, "0.0.0.0/0 gets /maintenance:web/\n");
+      await ports.follow();
+      await expect(fetch(`http://127.0.0.1:${tcp}/a`)).rejects.toThrow("fetch failed");
     } finally {
       client.close();
       ports.close();

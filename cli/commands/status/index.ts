@@ -25,7 +25,8 @@ import {
 } from "../../../client/cluster/routes";
 import { scaleRemarks } from "../../../client/cluster/scales";
 import { askRules, ruleRemarks } from "../../../client/cluster/traffic-rules";
-import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { portKey } from "../../../lib/contracts/router";
+import { servicesOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { storageFaults } from "../../../client/cluster/volumes/storage-faults";
 import {
   askVolumes,
@@ -239,10 +240,14 @@ function withStates(
   ports: readonly PortState[],
   rules: readonly TrafficRule[],
 ): object {
-  const own = rules.filter(({ kind, target }) =>
-    kind === "block" ? replica.routed : target === replica.service,
-  );
+  const served = routes.filter(({ task }) => task === replica.service);
   const published = ports.filter(({ task }) => task === replica.service);
+  const entrances = [...served.map(({ route }) => route), ...published.map(portKey)];
+  const own = rules.filter((rule) =>
+    rule.kind === "block"
+      ? replica.routed
+      : servicesOf(rule).includes(replica.service) || entrances.some((one) => rule.entrances?.includes(one)),
+  );
   const volumes = replica.volumes?.map((one) => ({
     ...one,
     ...seen.find(({ name }) => name === one.name)?.seen,
@@ -250,7 +255,7 @@ function withStates(
   return {
     ...replica,
     volumes,
-    routes: replica.routed && routes.filter(({ task }) => task === replica.service),
+    routes: replica.routed && served,
     traffic: own.length > 0 ? own : undefined,
     published_ports: published.length > 0 ? published : undefined,
   };

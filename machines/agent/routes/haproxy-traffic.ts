@@ -1,5 +1,6 @@
 /** The lines of HAProxy's configuration that log requests, limit them, and refuse them for a block or for maintenance. */
 import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
+import { routeKey } from "../../../lib/contracts/router";
 import {
   MAINTENANCE_HEADER,
   MAINTENANCE_PAGE,
@@ -75,12 +76,13 @@ export function* limits({ rateLimits = [] }: Route, index: number): Iterable<str
 }
 
 /** An application that orders its own certificate still gets the challenges. */
-export function maintenance({ task, page = MAINTENANCE_PAGE, redirectTo }: Route): string[] {
+export function maintenance(route: Route): string[] {
+  const { task, page = MAINTENANCE_PAGE, redirectTo } = route;
   if (redirectTo !== undefined) return [];
   const headers = `hdr Cache-Control no-store hdr Retry-After ${MAINTENANCE_RETRY_SEC} hdr ${MAINTENANCE_HEADER} 1`;
   return refusal(
     `503 content-type "text/html; charset=utf-8" ${headers} string ${quoted(page)}`,
-    `{ var(txn.verdict) -m sub ${marksOf(task).maintenance} } !{ var(txn.challenge) -m found }`,
+    `{ var(txn.verdict) -m sub ${marksOf(task, routeKey(route)).maintenance.join(" ")} } !{ var(txn.challenge) -m found }`,
   );
 }
 

@@ -1,8 +1,10 @@
 /** Published ports, and the rules of nftables by which the kernel forwards them: https://www.netfilter.org/projects/nftables/manpage.html */
 import { DNS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../../lib/contracts/ports";
+import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import type { DeclaredPort } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 import type { RouterSettings, Service } from "../../runtime/router/routes";
+import { refusalsAt } from "./port-refusals";
 
 export interface ForwardedPort extends DeclaredPort {
   readonly task: string;
@@ -63,8 +65,17 @@ export function withLocalTargets(ports: readonly ForwardedPort[], local: readonl
   return ports.map((one) => (one.keepClientAddress ? { ...one, targets: one.targets.filter(isLocal) } : one));
 }
 
-/** The kernel changes all rules at once, and remembers the replica of each open connection. */
-export function portRules(ports: readonly ForwardedPort[], masters: readonly string[] = []): string {
+/**
+ * The kernel changes all rules at once, and remembers the replica of each open connection.
+ *
+ * @param traffic the blocks and the maintenance that hold now
+ */
+export function portRules(
+  ports: readonly ForwardedPort[],
+  masters: readonly string[] = [],
+  traffic: readonly TrafficRule[] = [],
+): string {
+  const refusals = refusalsAt(ports, traffic);
   const web = ports.filter(({ port }) => ROUTER_PORTS.some((one) => one.port === port));
   return [
     `table ip ${TABLE}`,
@@ -84,12 +95,16 @@ export function portRules(ports: readonly ForwardedPort[], masters: readonly str
       // The answer must come back through this agent.
       ...[OWN, FROM_TASK].map((label) => `ct label ${label} masquerade`),
     ]),
-    // Ends the open connections of a port or a network that was removed.
+    "chain refusing {\nmeta l4proto tcp reject with tcp reset\ndrop\n}",
+    ...refusals.map(({ clients }, index) => `chain clients${index} {\n${clients} goto refusing\n}`),
+    // Each packet comes by, so this also ends open connections: of a refused client, and of a port or a network that was removed.
     chain("passing", "filter hook forward priority -10", [
       `ct label & ${OWN} != ${OWN} accept`,
-      ...ports.map(passing),
-      "meta l4proto tcp reject with tcp reset",
-      "drop",
+      ...refusals.flatMap((refusal, index) =>
+        refusal.ports.map((one) => `${connectionsTo(one)} jump clients${index}`),
+      ),
+      ...ports.map((one) => `${connectionsTo(one)} ct original ip saddr { ${one.cidrs.join(", ")} } accept`),
+      "goto refusing",
     ]),
     chain("late", "filter hook input priority -10", [
       "ct state new,established,related,untracked accept",
@@ -128,12 +143,12 @@ function fromTasks({ protocol, port, targets }: ForwardedPort): string[] {
  * Weave masquerades every packet that enters its network: see `exposeNAT` in its net/expose.go. Only the first translation of a
  * connection counts, so one that changes nothing prevents that.
  */
-function keepingAddress({ protocol, agentPort }: ForwardedPort): string {
-  return `ct label ${OWN} ct protocol ${protocol} ct original proto-dst ${agentPort} snat to ip saddr`;
+function keepingAddress(port: ForwardedPort): string {
+  return `ct label ${OWN} ${connectionsTo(port)} snat to ip saddr`;
 }
 
-function passing({ protocol, agentPort, cidrs }: ForwardedPort): string {
-  return `ct protocol ${protocol} ct original proto-dst ${agentPort} ct original ip saddr { ${cidrs.join(", ")} } accept`;
+function connectionsTo({ protocol, agentPort }: ForwardedPort): string {
+  return `ct protocol ${protocol} ct original proto-dst ${agentPort}`;
 }
 
 /** A late packet is not forwarded, and the agent would answer it with a reset: https://github.com/moby/libnetwork/issues/1090 */

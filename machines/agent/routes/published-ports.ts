@@ -1,3 +1,4 @@
+import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { ALIASES_FOLDER } from "../names/paths";
 import { type ForwardedPort, portRules, staleFlows, TABLE, withLocalTargets } from "./port-rules";
 import { outputOf, type Router } from "./router";
@@ -17,13 +18,14 @@ export class PublishedPorts {
     private readonly wake: () => void,
   ) {}
 
-  public async forward(ports: readonly ForwardedPort[]): Promise<void> {
+  /** @param traffic the blocks and the maintenance that hold now */
+  public async forward(ports: readonly ForwardedPort[], traffic: readonly TrafficRule[]): Promise<void> {
     const { files, paths, clock, masters } = this.router;
     if (ports.length === 0 && !files.exists(paths.ports)) return;
     const reached = ports.some((one) => one.keepClientAddress)
       ? withLocalTargets(ports, this.localAddresses())
       : ports;
-    const [listed, rules] = [JSON.stringify(ports), portRules(reached, masters)];
+    const [listed, rules] = [JSON.stringify(ports), portRules(reached, masters, traffic)];
     const text = listed + rules;
     if (text === this.loaded && !this.isCheckDue) return;
     if (text !== this.loaded || !(await this.hasRules())) {

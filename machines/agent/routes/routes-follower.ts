@@ -82,7 +82,9 @@ export class RoutesFollower implements Follower {
     if (tables !== this.tables) this.takeRoutes(routes, replicas);
     this.takeCertificates(tables.get(CERTIFICATES));
     this.tables = tables;
-    await this.kernel.forward(this.ports).finally(() => this.haproxy.serve(this.wanted));
+    await this.kernel
+      .forward(this.ports, this.verdicts.current)
+      .finally(() => this.haproxy.serve(this.wanted));
     if (this.routes.size > 0 && !(await this.haproxy.use(this.replicasId)))
       throw new Error("HAProxy does not confirm the current replicas at port 80");
   }

@@ -1,5 +1,5 @@
 import { bitsOf, networkText } from "../../../lib/contracts/networks";
-import { blockMark, holds, marksOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { holds, marksFrom, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import type { Rows } from "../../runtime/feed/table";
 import type { Clock } from "../../runtime/system/ports";
 import type { SavedTables } from "./saved-tables";
@@ -13,11 +13,11 @@ const EVERYONE = ["4", "6"];
  */
 export function verdictLines(rules: readonly TrafficRule[]): string {
   const bitsOfAll = (networks: readonly string[] = []) => networks.flatMap((one) => bitsOf(one) ?? []);
-  const all = rules.map(({ kind, target, environment, allowed }) =>
-    kind === "block"
-      ? { mark: blockMark(environment), within: bitsOfAll([target]), except: [] }
-      : { mark: marksOf(target).maintenance, within: EVERYONE, except: bitsOfAll(allowed) },
-  );
+  const all = rules.map((rule) => ({
+    mark: marksFrom(rule).join(""),
+    within: rule.kind === "block" ? bitsOfAll([rule.target]) : EVERYONE,
+    except: bitsOfAll(rule.allowed),
+  }));
   const networks = new Set(all.flatMap(({ within, except }) => [...within, ...except]));
   // If no IPv6 network contains a 6to4 address, HAProxy looks for it among the IPv4 networks.
   if (networks.size > 0) networks.add("6");
@@ -33,6 +33,7 @@ export function verdictLines(rules: readonly TrafficRule[]): string {
 
 /** The blocks and the maintenance that hold now. They end by this agent's clock, even if no launcher answers any more. */
 export class Verdicts {
+  public current: readonly TrafficRule[] = [];
   public lines = "";
   private rules: readonly TrafficRule[];
   private rows?: Rows<TrafficRule>;
@@ -56,9 +57,9 @@ export class Verdicts {
       this.saved.saveRules(this.rules);
     }
     if (now >= this.end) {
-      const current = this.rules.filter((rule) => holds(rule, now));
-      this.lines = verdictLines(current);
-      this.end = Math.min(...current.map(({ until = Infinity }) => until));
+      this.current = this.rules.filter((rule) => holds(rule, now));
+      this.lines = verdictLines(this.current);
+      this.end = Math.min(...this.current.map(({ until = Infinity }) => until));
     }
     this.cancel?.();
     if (this.end < Infinity) this.cancel = this.clock.after(this.end - now, this.wake);

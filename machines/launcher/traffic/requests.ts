@@ -1,7 +1,8 @@
 import { bitsOf } from "../../../lib/contracts/networks";
 import type { TrafficRequests } from "../../../lib/contracts/requests/traffic";
-import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { servicesOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { isName } from "../../runtime/model/ids";
+import { readRouterSettings } from "../../runtime/router/routes";
 import { type Handlers, Refusal } from "../api/handler";
 import { Failure } from "../commands/command";
 import { behind } from "../commands/routes/await-routes";
@@ -16,7 +17,11 @@ const isHosted = (): boolean => true;
 export const TRAFFIC_HANDLERS: Handlers<TrafficRequests> = {
   "traffic-rules": {
     isHosted,
-    run: async (context) => ({ now: context.clock.now(), rules: readRules(context) }),
+    run: async (context) => ({
+      now: context.clock.now(),
+      rules: readRules(context),
+      isBehindProxy: readRouterSettings(context.files, context.paths.routerSettings).isBehindProxy,
+    }),
   },
   "add-traffic-rules": {
     isHosted,
@@ -40,12 +45,15 @@ export const TRAFFIC_HANDLERS: Handlers<TrafficRequests> = {
 };
 
 /** Its texts go into the routers' files. */
-function isValid({ kind, target, environment, allowed = [], time, until }: TrafficRule): boolean {
-  const [names, networks] = kind === "block" ? [[environment ?? "all"], [target]] : [[target], allowed];
+function isValid(rule: TrafficRule): boolean {
+  const { kind, target, environment, allowed = [], entrances = [], time, until } = rule;
+  const [names, networks] =
+    kind === "block" ? [[environment ?? "all"], [target]] : [servicesOf(rule), allowed];
   return (
     (kind === "maintenance" || (kind === "block" && until !== undefined)) &&
     [time, until ?? 0].every(Number.isFinite) &&
     names.every(isName) &&
+    entrances.every((one) => typeof one === "string") &&
     networks.every((one) => bitsOf(one) !== undefined)
   );
 }

@@ -2,11 +2,12 @@
 import { attempt } from "../../../lib/contracts/attempt";
 import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import { sha256 } from "../../../lib/contracts/hash";
-import { mergedRules, RULES_PREFIX, type TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { holds, mergedRules, RULES_PREFIX, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import { holding } from "../commands/command";
 import { handOverFile, readHandOver } from "../hand-over/files";
+import { followed } from "./following";
 
 export const rulesFile = ({ paths }: Store): string => `${paths.root}/traffic-rules.json`;
 
@@ -20,10 +21,27 @@ export function readRules(host: Host, more: readonly TrafficRule[] = []): Traffi
   return mergedRules([...own, ...handed, ...more], host.clock.now());
 }
 
-/** Returns whether that has changed a file. It also takes in the rules that were handed over, and drops those that are too old. */
-export async function addRules(host: Host, more: readonly TrafficRule[]): Promise<boolean> {
+const closesRoutes = ({ clock }: Host, rule: TrafficRule): boolean =>
+  rule.kind === "maintenance" && holds(rule, clock.now());
+
+/**
+ * Call it before the routes of a service change, so that maintenance covers the old ones and the new ones.
+ *
+ * @param line the new ones
+ */
+export async function followRoutes(host: Host, line?: string): Promise<void> {
+  if (readRules(host).some((rule) => closesRoutes(host, rule))) await addRules(host, [], line);
+}
+
+/**
+ * Returns whether that has changed a file. It also takes in the rules that were handed over, and drops those that are too old.
+ *
+ * @param line as for `followRoutes`
+ */
+export async function addRules(host: Host, more: readonly TrafficRule[], line?: string): Promise<boolean> {
   const { files } = host;
-  const merged = (): string => JSON.stringify(readRules(host, more));
+  const follow = (rule: TrafficRule) => (closesRoutes(host, rule) ? followed(host, rule, line) : rule);
+  const merged = (): string => JSON.stringify(readRules(host, more).map(follow));
   // One that cannot be read is still being written.
   const handed = handedNames(host).filter((name) => readHandOver(host, name) !== undefined);
   const isNew = merged() !== (files.read(rulesFile(host)) ?? "[]");

@@ -9,6 +9,8 @@ export interface RouterSettings {
   /** Whether a load balancer ends HTTPS. */
   readonly behindHttps?: boolean;
   readonly trustedProxies?: readonly string[];
+  /** On masters: whether the user has named proxies, which may be in front of published ports too. */
+  readonly isBehindProxy?: boolean;
   /** The only networks that get routes. By default, the firewall decides. */
   readonly routeCidrs?: readonly string[];
   /** The only IPv6 networks that get routes. Without one, the router listens only on IPv4. Values from Terraform may turn out to be IPv4. */

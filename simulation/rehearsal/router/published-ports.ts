@@ -4,11 +4,19 @@ import * as fs from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
+import { attempt } from "../../../lib/contracts/attempt";
+import { portKey } from "../../../lib/contracts/router";
 import { forwardPort } from "../../project/forward-port";
 import type { Rehearsal } from "../index";
+import { verdictOn } from "./traffic";
 
 /** The file in which the real program of an agent lists what its kernel forwards. */
 const PORTS = "run/mesos-router/private/ports";
+/** The file with its verdicts on clients. */
+const VERDICTS = "run/mesos-router/copies";
+
+/** All connections come from this computer. */
+const CLIENT = "127.0.0.1";
 
 /** Time for which the kernel remembers an idle flow of UDP, in milliseconds. */
 const FLOW_MS = 120_000;
@@ -35,24 +43,25 @@ interface Flow {
   readonly socket: Socket;
 }
 
-const nameOf = ({ protocol, port }: Listed): string => `${protocol} ${port}`;
-
 /** Forwards free ports of this computer to the published ones, as the kernel of an agent does. It does not check `cidrs`. */
 export class PublishedPorts {
   private readonly entrances = new Map<string, Promise<Entrance>>();
+  /** The connections to replicas, each with the name of its port. */
+  private readonly open = new Map<Socket, string>();
   private turn = 0;
 
   constructor(private readonly rehearsal: Pick<Rehearsal, "routers" | "machine" | "dial">) {}
 
-  /** Opens and closes ports of this computer to match the published ones. Returns a line for each new one. */
+  /** Opens and closes ports of this computer to match the published ones, and ends refused connections. Returns a line for each new port. */
   public follow(): Promise<string[]> {
     const { ports } = this.listed();
     // Without a router, the agents may only be rebooting.
-    if (ports.length > 0) this.close(ports.map(nameOf));
-    const added = ports.filter((one) => !this.entrances.has(nameOf(one)));
+    if (ports.length > 0) this.close(ports.map(portKey));
+    for (const [socket, name] of this.open) if (this.isRefused(name)) socket.destroy();
+    const added = ports.filter((one) => !this.entrances.has(portKey(one)));
     return Promise.all(
       added.map(async (one) => {
-        const name = nameOf(one);
+        const name = portKey(one);
         const entrance = one.protocol === "udp" ? this.openUdp(name) : this.openTcp(name);
         this.entrances.set(name, entrance);
         return `Published port ${name} of ${one.task}: ${(await entrance).address}`;
@@ -71,22 +80,37 @@ export class PublishedPorts {
 
   private listed(): { agent: string; ports: Listed[] } {
     const [agent = ""] = this.rehearsal.routers();
-    const root = this.rehearsal.machine(agent)?.root;
-    if (root === undefined || !fs.existsSync(path.join(root, PORTS))) return { agent, ports: [] };
-    return { agent, ports: JSON.parse(fs.readFileSync(path.join(root, PORTS), "utf8")) as Listed[] };
+    return { agent, ports: JSON.parse(this.read(PORTS) ?? "[]") as Listed[] };
+  }
+
+  private read(file: string): string | undefined {
+    const root = this.rehearsal.machine(this.rehearsal.routers()[0] ?? "")?.root;
+    return root && attempt(() => fs.readFileSync(path.join(root, file), "utf8"));
+  }
+
+  /** Whether a block or maintenance keeps this computer from a port. */
+  private isRefused(name: string): boolean {
+    const { task = "" } = this.listed().ports.find((one) => portKey(one) === name) ?? {};
+    return verdictOn(CLIENT, task, name, this.read(VERDICTS) ?? "") !== undefined;
   }
 
   /** Connects to the next replica, unless the flow has one that still serves. */
   private connect(name: string, flow?: Flow): Flow | undefined {
+    if (this.isRefused(name)) return void flow?.socket.destroy();
     const { agent, ports } = this.listed();
-    const { targets = [], protocol } = ports.find((one) => nameOf(one) === name) ?? {};
+    const { targets = [], protocol } = ports.find((one) => portKey(one) === name) ?? {};
     if (flow !== undefined && targets.includes(flow.target) && !flow.socket.destroyed) return flow;
     flow?.socket.destroy();
     const target = targets[this.turn++ % targets.length];
     if (target === undefined) return undefined;
     const [address, port] = target.split(":");
     const socket = this.rehearsal.dial(agent, Number(port), address, protocol);
-    return socket && { target, socket };
+    if (socket === undefined) return undefined;
+    this.open.set(
+      socket.once("close", () => this.open.delete(socket)),
+      name,
+    );
+    return { target, socket };
   }
 
   private async openTcp(name: string): Promise<Entrance> {

@@ -10,7 +10,12 @@ import { isLoggedIn, leavesPath, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
 import { findRoute, isAmbiguous, parseRoutes, type Route, targetsOf } from "./routes";
-import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
+import {
+  CONFIGURATION_HEADER,
+  NO_ROUTE_HEADER,
+  REPLICAS_HEADER,
+  routeKey,
+} from "../../../lib/contracts/router";
 import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
 import {
   MAINTENANCE_HEADER,
@@ -172,15 +177,14 @@ export class Router {
   ): boolean {
     const { url = "/", headers, socket } = request;
     const client = socket.remoteAddress ?? "";
-    const verdict = verdictOn(client, route.task, this.read("copies") ?? "");
+    const key = routeKey({ host: route.host ?? undefined, path: route.path });
+    const verdict = verdictOn(client, route.task, key, this.read("copies") ?? "");
     const retrySec = verdict === "block" ? undefined : limits.refusal(route, client, url);
     if (verdict === "block") plain(response, 403, "Your address is blocked.");
     else if (retrySec !== undefined)
       plain(response.setHeader("Retry-After", retrySec), 429, "Too many requests.");
     else if (!isLoggedIn(route, headers.authorization))
-      response
-        .writeHead(401, { "WWW-Authenticate": `Basic realm="${route.host ?? "*"}${route.path}"` })
-        .end();
+      response.writeHead(401, { "WWW-Authenticate": `Basic realm="${key}"` }).end();
     else if (verdict === "maintenance" && route.redirectTo === undefined)
       response.writeHead(503, MAINTENANCE_HEADERS).end(route.page ?? MAINTENANCE_PAGE);
     return response.headersSent;

@@ -7,18 +7,19 @@ import { marksOf } from "../../../lib/contracts/traffic-rules";
 import { openPipe } from "../../../lib/contracts/named-pipe";
 import { decodedPath, type Route } from "./routes";
 
-/** What the file `copies` says about a client of a service. */
+/** What the file `copies` says about a client of a service, at the route or the published port with the key `entrance`. */
 export function verdictOn(
   client: string,
   service: string,
+  entrance: string,
   copies: string,
 ): "block" | "maintenance" | undefined {
   // The smallest networks come first.
   const [, , verdict = ""] =
     [...copies.matchAll(/^(\S+) gets (\S+)$/gm)].find(([, network = ""]) => contains(network, client)) ?? [];
-  const { blocks, maintenance } = marksOf(service);
+  const { blocks, maintenance } = marksOf(service, entrance);
   if (blocks.some((mark) => verdict.includes(mark))) return "block";
-  return verdict.includes(maintenance) ? "maintenance" : undefined;
+  return maintenance.some((mark) => verdict.includes(mark)) ? "maintenance" : undefined;
 }
 
 /** Counts the requests of each client. HAProxy estimates the same sliding window. */

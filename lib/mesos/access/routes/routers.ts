@@ -299,6 +299,7 @@ export class Routers extends Construct {
         dnsProvider,
         dnsVersion,
         scaledGroups: this.props.scaledGroups?.(),
+        isBehindProxy: options.behindCloudflare || options.trustedProxies?.length ? true : undefined,
         plainBalancer: this.balancer?.isPlain || undefined,
       };
     const ipv6Cidrs = mayBeIpv6(options.cidrs);

@@ -1,5 +1,5 @@
 import type { WaitEvent } from "../../../../lib/contracts/requests/waits";
-import type { Uncertified } from "../../../../lib/contracts/router";
+import { portKey, type Uncertified } from "../../../../lib/contracts/router";
 import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";
 import { titleOf } from "../../../runtime/router/routes";
@@ -8,7 +8,6 @@ import { readShared, routersAmong } from "../../routes/router";
 import { parseRouting, routesFile, routesIn } from "../../routes/service-routes";
 import { WaitEnd } from "../../updates/awaited";
 import type { Context } from "../command";
-import { portKey } from "../services/outgoing";
 
 /** On a large cluster, a message names only some of the routers that have not confirmed. */
 const NAMED_ROUTERS = 20;

@@ -3,7 +3,8 @@
  * has succeeded, or until its room is needed. `outgoing/NAME` marks it, for as long as no stack claims it again.
  */
 import type { Owner } from "../../../../lib/contracts/requests/deploys";
-import type { DeclaredPort, DeclaredRoute, ServiceRoutes } from "../../../runtime/feed/route-tables";
+import { portKey, routeKey } from "../../../../lib/contracts/router";
+import type { ServiceRoutes } from "../../../runtime/feed/route-tables";
 import type { Host } from "../../../runtime/system/ports";
 import { readHandOver } from "../../hand-over/files";
 import { readService } from "../../model/declared";
@@ -14,6 +15,7 @@ import {
   routesFile,
   routingLine,
 } from "../../routes/service-routes";
+import { followRoutes } from "../../traffic/rules-file";
 import { changing, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
 import { awaitedRoutesFile, awaitingRoutes, outgoingFile, outgoingFolder, wantedFile } from "./service-files";
@@ -83,6 +85,7 @@ export function heirsOf(host: Host, ending: readonly string[]): string[] {
 
 /** Gives a service its routes, unless an outgoing one still serves one of them. */
 export async function offerRoutes(host: Host, name: string, line: string | undefined): Promise<void> {
+  await followRoutes(host, line);
   if (line !== undefined && rivalsFor(host, name, line).length > 0)
     return host.files.write(awaitedRoutesFile(host, name), line);
   host.files.remove(awaitedRoutesFile(host, name));
@@ -94,6 +97,7 @@ export function takeRoutes(host: Host, name: string): Promise<void> {
   return changing(host, name, async () => {
     const line = host.files.read(awaitedRoutesFile(host, name));
     if (line === undefined) return;
+    await followRoutes(host, line);
     const taken = keysOf(parseRouting(line));
     for (const rival of rivalsFor(host, name, line)) {
       const { routes = [], ports, ...rest } = readRouting(host, routesFile(host, rival)) ?? {};
@@ -115,9 +119,6 @@ function rivalsFor(host: Host, name: string, line: string): string[] {
       other !== name && keysOf(readRouting(host, routesFile(host, other))).some((key) => own.includes(key)),
   );
 }
-
-const routeKey = ({ host = "*", path = "" }: DeclaredRoute): string => `${host}${path}`;
-export const portKey = ({ protocol, port }: DeclaredPort): string => `${protocol} ${port}`;
 
 function keysOf({ routes = [], ports = [] }: Partial<ServiceRoutes> = {}): string[] {
   return [...routes.map(routeKey), ...ports.map(portKey)];

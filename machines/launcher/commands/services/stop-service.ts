@@ -8,6 +8,7 @@ import { scaleFile } from "../../model/scale";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { installRoutes } from "../../routes/service-routes";
+import { followRoutes } from "../../traffic/rules-file";
 import { awaitedFile, updateFile } from "../../updates/records";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
@@ -108,6 +109,7 @@ export function mayStillRun(name: string): string {
 /** These files go last: after a failure, the next try sees that the service was wanted here. */
 async function forget(context: Context, name: string): Promise<void> {
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
+  await followRoutes(context);
   await installRoutes(context, name);
   for (const fileOf of [
     amendmentFile,

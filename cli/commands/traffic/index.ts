@@ -1,25 +1,31 @@
 import { Command, Option } from "commander";
-import { cluster } from "../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { askAny, mastersOf } from "../../client/cluster/launcher";
-import { newSignature } from "../../client/cluster/releases/checkout";
-import { recordChange } from "../../client/cluster/releases/record";
-import { declaredReplicas } from "../../client/cluster/replicas";
-import { serviceNames } from "../../client/cluster/service-names";
-import { askRules, blockScope, type KnownRules, ruleText } from "../../client/cluster/traffic-rules";
-import { readDuration } from "../../client/terminal/past-time";
-import { COMMAND, print, warn } from "../../client/terminal/print";
-import { bitsOf, contains, networkText } from "../../lib/contracts/networks";
+import { cluster } from "../../../client/cluster/chosen-cluster";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { isInScope } from "../../../client/cluster/environment-scope";
+import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import { newSignature } from "../../../client/cluster/releases/checkout";
+import { recordChange } from "../../../client/cluster/releases/record";
+import { declaredReplicas } from "../../../client/cluster/replicas";
+import { serviceNames } from "../../../client/cluster/service-names";
+import { askRules, blockScope, type KnownRules, ruleText } from "../../../client/cluster/traffic-rules";
+import { readDuration } from "../../../client/terminal/past-time";
+import { COMMAND, print, warn } from "../../../client/terminal/print";
+import type { Declaration } from "../../../lib/contracts/declaration-format";
+import { bitsOf, contains, networkText } from "../../../lib/contracts/networks";
 import {
+  entrancesOf,
+  extended,
   holds,
   keyOf,
   mergedRules,
   MOST_ALLOWED,
   MOST_RULES,
   type TrafficRule,
-} from "../../lib/contracts/traffic-rules";
-import { clusterHelp } from "../command-line/help";
-import { parser, repeated } from "../command-line/parsers";
+} from "../../../lib/contracts/traffic-rules";
+import { clusterHelp } from "../../command-line/help";
+import { parser, repeated } from "../../command-line/parsers";
+import { hiddenClientGaps, hostPortGaps, ownProxyGaps } from "./gaps";
+import { closedBy, movedLines, released } from "./maintenance";
 
 interface TrafficOptions {
   /** In seconds. */
@@ -30,6 +36,9 @@ interface TrafficOptions {
 }
 
 type Subject = Pick<TrafficRule, "kind" | "target" | "environment">;
+
+/** The rules and the services that the masters have. */
+type Known = KnownRules & { readonly declared: readonly Declaration[] };
 
 const BLOCK_SEC = 3_600;
 const LONGEST_SEC = 365 * 86_400;
@@ -47,17 +56,22 @@ const action = parser("block or maintenance; add --end to undo one, or leave it 
 );
 
 const HELP = `
-A blocked client gets status 403 from all routes; published ports stay open.
-During maintenance, visitors get 503 and the route's unavailablePage, while the
-service keeps running. Behind a trusted proxy, the visitor's address counts.
+A blocked client gets status 403 from all routes. During maintenance, visitors
+get 503 and the route's unavailablePage, while the service keeps running. Behind
+a trusted proxy, routes go by the visitor's address. Published ports refuse the
+same clients, and end their connections. The command names what stays open, such
+as host ports.
+
 Setting a block or maintenance again replaces its time and its --allow list.
-Maintenance belongs to the service's name, so set it again after a rename. Both
-are gone when you lose all masters, or remove the cluster's last service.
+Maintenance follows a route or a port to another service, as after a rename.
+Both are gone when you lose all masters, or remove the cluster's last service.
 
 --json prints an array with these fields for each one that holds:
   kind, target     block and a network, or maintenance and a service
   environment      present if a block is only for that environment
   allowed          the addresses and networks that may pass
+  entrances        the routes and published ports that a maintenance follows
+  successors       the new services that have taken them, as after a rename
   time, until      in seconds since 1970; until is absent if it has no end
   person           who set it
 
@@ -91,13 +105,14 @@ export const command: Command = new Command("traffic")
     checkArguments(kind, typed, options);
     const networks = kind === "block" ? typed.map(blockedNetwork) : [];
     const deployed = await cluster();
-    const known = await askRules(deployed);
-    if (kind === undefined) return list(known.current, options);
-    const subjects =
+    const known = { ...(await askRules(deployed)), declared: await askAny(deployed, "declarations", {}) };
+    if (kind === undefined) return list(known, options);
+    const { subjects, gaps } =
       kind === "block"
-        ? [...new Set(networks)].map((target) => ({ kind, target, environment: blockScope(deployed) }))
-        : (await servicesFor(deployed, typed, known, options)).map((target) => ({ kind, target }));
+        ? blocksOf(deployed, networks, known)
+        : await maintenanceOf(deployed, typed, known, options);
     await change(deployed, subjects, known, options);
+    if (!options.end) for (const gap of gaps) warn(`not covered: ${gap}`);
   });
 
 function checkArguments(kind: string | undefined, typed: readonly string[], options: TrafficOptions): void {
@@ -123,34 +138,60 @@ function blockedNetwork(text: string): string {
   return network;
 }
 
-function list(rules: readonly TrafficRule[], { json }: TrafficOptions): void {
-  if (json) print(JSON.stringify(rules));
-  else print(rules.map(ruleText).join("\n") || "nothing is blocked or in maintenance");
+function list({ current, declared }: Known, { json }: TrafficOptions): void {
+  const lines = current.flatMap((rule) => [ruleText(rule), ...movedLines(rule, declared)]);
+  print(json ? JSON.stringify(current) : lines.join("\n") || "nothing is blocked or in maintenance");
+}
+
+/** The rules to change, and the ways that they leave open. */
+interface Chosen {
+  readonly subjects: readonly Subject[];
+  readonly gaps: readonly string[];
+}
+
+function blocksOf(deployed: DeployedCluster, networks: readonly string[], known: Known): Chosen {
+  const environment = blockScope(deployed);
+  const services = known.declared.filter(
+    ({ name }) => environment === undefined || isInScope(deployed, name),
+  );
+  return {
+    subjects: [...new Set(networks)].map((target) => ({ kind: "block", target, environment })),
+    gaps: [...hostPortGaps(services), ...(known.isBehindProxy ? hiddenClientGaps(services) : [])],
+  };
 }
 
 /** The maintenance of a service that was removed can still be ended. */
-async function servicesFor(
+async function maintenanceOf(
   deployed: DeployedCluster,
   typed: readonly string[],
-  { current }: KnownRules,
+  { current, declared }: Known,
   { end }: TrafficOptions,
-): Promise<string[]> {
-  const replicas = await declaredReplicas(deployed);
+): Promise<Chosen> {
   const closed = current.filter(({ kind }) => end && kind === "maintenance").map(({ target }) => target);
-  const names = serviceNames(typed, [...replicas, ...closed]);
-  const served = (await askAny(deployed, "declarations", {}))
-    .filter(({ routes }) => routes?.routes?.some(({ redirectTo }) => redirectTo === undefined))
-    .map(({ name }) => name);
-  const routed = names.filter((name) => closed.includes(name) || served.includes(name));
-  if (routed.length === 0)
-    throw new Error(`maintenance needs a service with routes, got ${names.join(", ")}`);
-  return routed;
+  const names = serviceNames(typed, [...(await declaredReplicas(deployed)), ...closed]);
+  const named = declared.filter(({ name }) => names.includes(name));
+  const served = named.filter(({ routes }) => entrancesOf(routes).length > 0).map(({ name }) => name);
+  const applications = new Set(named.flatMap(({ spec }) => spec?.application ?? []));
+  const open = declared.filter(
+    (one) =>
+      applications.has(one.spec?.application ?? "") &&
+      !names.includes(one.name) &&
+      current.every((rule) => closedBy(rule, one).length === 0),
+  );
+  const gaps = [...hostPortGaps(named), ...ownProxyGaps(open)];
+  const targets = names.filter((name) => closed.includes(name) || served.includes(name));
+  if (targets.length > 0)
+    return { subjects: targets.map((target) => ({ kind: "maintenance", target })), gaps };
+  const reasons = gaps.map((gap) => `\nnot covered: ${gap}`).join("");
+  throw new Error(
+    `maintenance needs a service with routes or published ports, got ${names.join(", ")}${reasons}`,
+  );
 }
 
 async function change(
   deployed: DeployedCluster,
   subjects: readonly Subject[],
-  { now, all, current }: KnownRules,
+  { now, all, current, declared }: Known,
   options: TrafficOptions,
 ): Promise<void> {
   const by = newSignature();
@@ -162,27 +203,27 @@ async function change(
     const until = seconds && Math.ceil(now) + seconds;
     // Also if it does not hold: a master that has not answered may know better.
     if (options.end) return { ...subject, time, until: before?.until ?? until, isEnded: true };
-    return {
-      ...subject,
-      allowed: options.allow && [...new Set(options.allow)],
-      time,
-      until,
-      person: by.person,
-    };
+    const allowed = options.allow && [...new Set(options.allow)];
+    const rule = { ...subject, allowed, time, until, person: by.person };
+    return before && holds(before, now) ? extended(rule, before) : rule;
   });
+  const names = subjects.filter(({ kind }) => kind === "maintenance").map(({ target }) => target);
   const holding = mergedRules([...all, ...rules], now).filter((rule) => holds(rule, now));
   if (!options.end && holding.length > MOST_RULES)
     throw new Error(
       `a cluster takes at most ${MOST_RULES} blocks, got ${holding.length}; block networks instead`,
     );
-  const { missed } = await mastersOf(deployed).all("add-traffic-rules", { rules });
+  const { missed } = await mastersOf(deployed).all("add-traffic-rules", {
+    rules: [...rules, ...released(names, current, declared)],
+  });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   const late = await mastersOf(deployed).any("late-routers", {});
-  for (const rule of rules)
-    print(options.end ? endText(rule, earlier.get(keyOf(rule)), now) : ruleText(rule));
+  const hasHeld = (rule: TrafficRule): boolean =>
+    current.some((one) => keyOf(one) === keyOf(rule)) ||
+    released([rule.target], current, declared).length > 0;
+  for (const rule of rules) print(options.end ? endText(rule, hasHeld(rule)) : ruleText(rule));
   if (options.end)
     for (const rule of overlapping(subjects, current)) warn(`another block remains: ${ruleText(rule)}`);
-  const names = subjects.filter(({ kind }) => kind === "maintenance").map(({ target }) => target);
   if (names.length > 0)
     await recordChange(deployed, { action: "maintenance", names, detail: options.end ? "off" : "on", by });
   if (late.length === 0) return;
@@ -198,11 +239,7 @@ function overlapping(ended: readonly Subject[], rules: readonly TrafficRule[]): 
   return rules.filter((rule) => !keys.has(keyOf(rule)) && overlaps(rule));
 }
 
-function endText(
-  { kind, target, environment }: TrafficRule,
-  before: TrafficRule | undefined,
-  now: number,
-): string {
+function endText({ kind, target, environment }: TrafficRule, hasHeld: boolean): string {
   const what = `${kind} of ${target}${environment ? ` in ${environment}` : ""}`;
-  return before && holds(before, now) ? `the ${what} has ended` : `there was no ${what}`;
+  return hasHeld ? `the ${what} has ended` : `there was no ${what}`;
 }

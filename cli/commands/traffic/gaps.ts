@@ -1,0 +1,33 @@
+/** The ways to a service that a block or maintenance leaves open, by what is deployed. */
+import type { Declaration } from "../../../lib/contracts/declaration-format";
+import { ROUTER_PORTS } from "../../../lib/contracts/ports";
+import { portKey } from "../../../lib/contracts/router";
+
+/** No router sees their traffic. */
+export function hostPortGaps(services: readonly Declaration[]): string[] {
+  return services.flatMap(({ name, spec }) =>
+    (spec?.hostPorts ?? []).map(
+      (port) =>
+        `host port ${port} of ${name}, and any load balancer that goes straight to it; use a route or a published port instead`,
+    ),
+  );
+}
+
+/** For a cluster behind a proxy. The kernel forwards a published port, and reads no `X-Forwarded-For`. */
+export function hiddenClientGaps(services: readonly Declaration[]): string[] {
+  return services.flatMap(({ name, routes: { ports = [] } = {} }) =>
+    ports.length === 0
+      ? []
+      : `clients that come through your trusted proxy to ${ports.map(portKey).join(", ")} of ${name}, where the routers see only ` +
+        "the proxy's address; block them at that proxy",
+  );
+}
+
+/** @param open the other services of the applications of those in maintenance */
+export function ownProxyGaps(open: readonly Declaration[]): string[] {
+  return open
+    .filter(({ routes }) => routes?.ports?.some((one) => ROUTER_PORTS.some(({ port }) => port === one.port)))
+    .map(
+      ({ name }) => `requests that the proxy ${name} passes on from port 80 or 443; put it in maintenance`,
+    );
+}
