@@ -148,7 +148,7 @@ describe("the choice of an environment", () => {
 describe("production", () => {
   it("has the same stack as without environments", () => {
     const { task, synth } = program([]);
-    task({ routes: [{ port: 80 }] });
+    task({ routes: [{ host: "blog.lan", port: 80 }] });
     const outdir = writeProject({});
     const app = Testing.app({ outdir });
     const stack = new TerraformStack(app, "blog");
@@ -156,12 +156,28 @@ describe("production", () => {
       cluster: hosts(stack),
       taskName: "web",
       image: "nginx:1.27",
-      routes: [{ port: 80 }],
+      routes: [{ host: "blog.lan", port: 80 }],
     });
     app.synth();
 
     const plain = JSON.parse(fs.readFileSync(join(outdir, "stacks/blog/cdk.tf.json"), "utf8")) as Template;
     expect(synth().resource).toEqual(plain.resource);
+  });
+
+  it("leaves them their host names, in each route with a wildcard or without a host", () => {
+    const environmentsIn = (named: string[], hosts: (string | undefined)[]) => {
+      const { task, synth } = program(named);
+      task({ routes: hosts.map((host) => ({ host, port: 80 })) });
+      return (
+        JSON.stringify(synth().resource)
+          .replaceAll("\\", "")
+          .match(/"environments":.*?]/g) ?? []
+      );
+    };
+
+    for (const host of [undefined, "*.blog.lan"])
+      expect(environmentsIn([], [host])).toContain('"environments":["pr-*","staging"]');
+    expect(environmentsIn(["staging"], ["*.staging.lan"])).toEqual([]);
   });
 
   it("cannot take the names of other environments", () => {

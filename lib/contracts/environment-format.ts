@@ -3,6 +3,9 @@
 /** The environment of all ordinary stacks. */
 export const PRODUCTION = "production";
 
+/** The most characters in the name of an environment, or on each side of the hyphen in that of a preview. */
+export const LONGEST_WORD = 12;
+
 /** The variable with which users choose an environment. */
 export const ENVIRONMENT_VARIABLE = "CDKTF_MESOS_ENVIRONMENT";
 

@@ -184,6 +184,8 @@ export interface RouteSpec {
   }[];
   readonly responseTimeoutSec?: number;
   readonly requestLog?: false;
+  /** The other environments, whose `environmentHosts` get 404. Only a route of production with a wildcard or without a host has this. */
+  readonly environments?: readonly string[];
   /** Whether it has any of the following, which the router's `extended.jq` completes. */
   readonly isExtended?: true;
   readonly pathMatch?: string;

@@ -42,6 +42,11 @@ export function environmentAround(scope: IConstruct): string | undefined {
   return chosen !== PRODUCTION && TerraformStack.of(scope) === stack ? chosen : undefined;
 }
 
+/** For a construct of production, the other environments, if the program has any. */
+export function othersBeside(scope: IConstruct): readonly string[] | undefined {
+  return environmentAround(scope) === undefined ? environmentsOf(scope)?.names : undefined;
+}
+
 /** Notes that a cluster's stack creates it. */
 export function noteCreatedCluster(cluster: IConstruct, clusterName: string): void {
   if (environmentAround(cluster) !== undefined) environmentsOf(cluster)?.ownClusters.push(clusterName);

@@ -161,6 +161,7 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
         [title, "name", limits, { part: "rateLimits" }],
         [title, "number", route.responseTimeoutSec, { part: "responseTimeoutSec" }],
         [title, "name", route.requestLog === false ? "off" : undefined, { part: "requestLog" }],
+        [title, "name", route.environments?.join(" "), { part: "404 for the hosts of" }],
         [
           title,
           "name",

@@ -3,6 +3,7 @@ import { type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { Forwarding } from "../../contracts/summary-format";
 import type { TaskSpec } from "../../contracts/task-spec";
+import { othersBeside } from "../../private/environments";
 import { checkedProps } from "../../private/checked-props";
 import { withMetadata } from "../../private/with-metadata";
 import { localStep } from "../ssh/step";
@@ -193,7 +194,7 @@ function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
 }
 
 function specOf(scope: Construct, task: CompleteTask): TaskSpec {
-  const spec = serviceSpec(Launcher.of(task.cluster).followed.withVersions(scope, task));
+  const spec = serviceSpec(Launcher.of(task.cluster).followed.withVersions(scope, task), othersBeside(scope));
   return withSecretHashes(scope, task, spec);
 }
 

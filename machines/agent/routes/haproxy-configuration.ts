@@ -3,6 +3,7 @@
  *
  * The synth has checked all values. Free text must be `quoted`.
  */
+import { environmentHosts } from "../../../lib/contracts/host-names";
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { acl, type ClientSettings, networkCheck, proxies, strangers } from "./haproxy-clients";
@@ -82,7 +83,10 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...challenges(routes, around.thumbprint),
     ...ambiguousPaths(routes),
     ...strangers(around),
-    ...routes.map((route, index) => `  use_backend ${backendName(route, index)} if ${requestTest(route)}`),
+    ...routes.flatMap((route, index) => [
+      ...otherEnvironments(route),
+      `  use_backend ${backendName(route, index)} if ${requestTest(route)}`,
+    ]),
     NO_ROUTE,
     ...routes.flatMap((route, index) => [
       `\nbackend ${backendName(route, index)}`,
@@ -182,6 +186,13 @@ function ambiguousPaths(routes: readonly Route[]): string[] {
   return unique(routes.filter((route) => isGuarded(route) && divided.has(route.host)).map(hostTest)).map(
     (host) => `  http-request deny deny_status 400 if ${tests.map((test) => host + test).join(" || ")}`,
   );
+}
+
+/** An environment's own routes come earlier. Without them, its visitors must not reach production. */
+function otherEnvironments(route: Route): string[] {
+  if (route.environments === undefined) return [];
+  const hosts = environmentHosts(route.environments, route.host !== undefined);
+  return [`  use_backend none if ${hostTest(route)}{ var(txn.host) -m reg '${hosts}' }`];
 }
 
 function hostTest({ host }: Route): string {

@@ -44,6 +44,7 @@ export interface DeclaredRoute extends Pick<
   readonly host?: string;
   /** Empty for all paths. It has a final slash only with `pathMatch`. */
   readonly path: string;
+  readonly environments?: RouteSpec["environments"];
   readonly pathMatch?: "prefix" | "exact";
   readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
   readonly requestHeaders?: Readonly<Record<string, string>>;

@@ -1,9 +1,11 @@
 import { attempt } from "../../../lib/contracts/attempt";
+import { environmentHosts } from "../../../lib/contracts/host-names";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
 export interface Route extends Pick<RouteSpec, "rateLimits" | "responseTimeoutSec" | "requestLog"> {
   readonly task: string;
+  readonly environments?: readonly string[];
   readonly host?: string | null;
   readonly path: string;
   readonly port?: number;
@@ -61,7 +63,12 @@ export function decodedPath(url: string): string {
 function routesOfHost(routes: readonly Route[], header: string): Route[] {
   const name = header.toLowerCase().replace(/\.?(:.*)?$/, "");
   const names = [name, name.replace(/^[^.]+/, "*")];
-  return routes.filter(({ host }) => !host || names.includes(host));
+  const own = routes.filter(({ host }) => !host || names.includes(host));
+  const end = own.findIndex(
+    ({ host, environments }) =>
+      environments && new RegExp(environmentHosts(environments, Boolean(host))).test(name),
+  );
+  return end < 0 ? own : own.slice(0, end);
 }
 
 function isGuarded({ cidrs, login, rateLimits }: Route): boolean {

@@ -5,6 +5,7 @@ import {
   ENVIRONMENT_VARIABLE,
   groupOf,
   isEnvironment,
+  LONGEST_WORD,
   namedStacks,
   PRODUCTION,
 } from "../../../contracts/environment-format";
@@ -13,7 +14,6 @@ import { invalid, validateKnownList } from "../../../private/value-checks";
 
 const MOST_NAMES = 20;
 /** The name of a volume has at most 32 characters, and begins with that of its environment. */
-const LONGEST_WORD = 12;
 const NAME = new RegExp(`^[a-z][a-z0-9]{0,${LONGEST_WORD - 1}}(?:-\\*)?$`);
 
 /**

@@ -10,8 +10,12 @@ export function isRouted(spec: TaskSettings): boolean {
   return spec.routes.length + forwardings(spec).length > 0;
 }
 
-/** The routes and published ports of a task without secrets; undefined if it has none. */
-export function routingOf(spec: TaskSettings): Routing | undefined {
+/**
+ * The routes and published ports of a task without secrets; undefined if it has none.
+ *
+ * @param environments the others of the program, if the task is production's
+ */
+export function routingOf(spec: TaskSettings, environments?: readonly string[]): Routing | undefined {
   if (!isRouted(spec)) return undefined;
   const { routes } = spec;
   const ports = forwardings(spec);
@@ -30,6 +34,7 @@ export function routingOf(spec: TaskSettings): Routing | undefined {
       rateLimits: limitsOf(route),
       responseTimeoutSec: route.responseTimeoutSec,
       requestLog: route.requestLog === false ? false : undefined,
+      environments: (route.host ?? "*").startsWith("*") ? environments?.toSorted() : undefined,
       ...extensions(route),
     })),
     ...(ports.length > 0 && { ports }),

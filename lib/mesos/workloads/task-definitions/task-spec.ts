@@ -26,14 +26,18 @@ export interface VolumeWithTraits extends TaskVolume {
   readonly [TRAITS]?: MountTraits;
 }
 
-/** The spec of a service. */
-export function serviceSpec(task: TaskSettings): TaskSpec {
+/**
+ * The spec of a service.
+ *
+ * @param environments as for `routingOf`
+ */
+export function serviceSpec(task: TaskSettings, environments?: readonly string[]): TaskSpec {
   return {
     ...commonSpec(task),
     updateStrategy: task.updateStrategy === UpdateStrategy.STOP_FIRST ? "STOP_FIRST" : "START_FIRST",
     replicas: task.replicas,
     autoscaling: task.autoscaling && loadPolicyOf(task.autoscaling),
-    routing: routingOf(task),
+    routing: routingOf(task, environments),
   };
 }
 

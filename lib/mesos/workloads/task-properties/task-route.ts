@@ -1,3 +1,4 @@
+import { PRIVATE_DOMAIN } from "../../../contracts/host-names";
 import type { RouteCertificate } from "./route-certificate";
 
 /** How the `path` of a route is compared with that of a request. A final slash counts. */
@@ -223,13 +224,7 @@ export function titleOf(route: TaskRoute): string {
   return `${hostOf(route) ?? "*"}${pathOf(route)}`;
 }
 
-/**
- * Top-level names that are reserved for private use or examples, and those that many private networks use.
- *
- * @see https://www.iana.org/assignments/special-use-domain-names/
- */
-const PRIVATE_NAME =
-  /(?:^[^.]+|\.(?:\d+|arpa|corp|example|home|internal|invalid|lan|local|localdomain|localhost|test))$/;
+const PRIVATE_NAME = new RegExp(`(?:^[^.]+|[.]\\d+|[.]${PRIVATE_DOMAIN})$`);
 
 /** Whether Let's Encrypt issues certificates for names like that of a route. */
 export function hasPublicName(route: TaskRoute): boolean {

@@ -73,6 +73,7 @@ function routesOf(host: Host, name: string): Routes | undefined {
     rateLimits: more.rateLimits,
     responseTimeoutSec: more.responseTimeoutSec,
     requestLog: more.requestLog,
+    environments: more.environments,
     cidrs,
     hasPassword: login !== undefined,
   }));
