@@ -1,5 +1,4 @@
 /** The blocks and the maintenance that the command `traffic` sets. `traffic --json` prints these keys. */
-import type { Routes } from "./declaration-format";
 import { sha256 } from "./hash";
 import { portKey, routeKey } from "./router";
 
@@ -88,8 +87,18 @@ export function extended(
   };
 }
 
+/** The routes and published ports of a service. */
+interface Served {
+  readonly routes?: readonly {
+    readonly host?: string;
+    readonly path?: string;
+    readonly redirectTo?: string;
+  }[];
+  readonly ports?: readonly { readonly protocol: string; readonly port: number }[];
+}
+
 /** The keys of the routes and published ports that lead to a service. A redirect does not. */
-export function entrancesOf({ routes = [], ports = [] }: Routes = {}): string[] {
+export function entrancesOf({ routes = [], ports = [] }: Served = {}): string[] {
   return [
     ...routes.filter(({ redirectTo }) => redirectTo === undefined).map(routeKey),
     ...ports.map(portKey),

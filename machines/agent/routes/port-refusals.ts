@@ -2,19 +2,22 @@
 import { bitsOf } from "../../../lib/contracts/networks";
 import { portKey } from "../../../lib/contracts/router";
 import { marksFrom, marksOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
-import type { ForwardedPort } from "./port-rules";
+import type { DeclaredPort } from "../../runtime/feed/route-tables";
 
 /** One maintenance, or all blocks of an environment. */
-export interface Refusal {
-  readonly ports: readonly ForwardedPort[];
+export interface Refusal<Port> {
+  readonly ports: readonly Port[];
   /** The test of nftables for the connections of its clients. It is empty for all clients. */
   readonly clients: string;
 }
 
 /** Those that concern one of these ports. Published ports have only IPv4. */
-export function refusalsAt(ports: readonly ForwardedPort[], rules: readonly TrafficRule[]): Refusal[] {
+export function refusalsAt<Port extends DeclaredPort & { readonly task: string }>(
+  ports: readonly Port[],
+  rules: readonly TrafficRule[],
+): Refusal<Port>[] {
   const marks = new Map(ports.map((one) => [one, Object.values(marksOf(one.task, portKey(one))).flat()]));
-  const portsOf = (rule: TrafficRule): ForwardedPort[] => {
+  const portsOf = (rule: TrafficRule): Port[] => {
     const own = new Set(marksFrom(rule));
     return ports.filter((one) => marks.get(one)?.some((mark) => own.has(mark)));
   };
