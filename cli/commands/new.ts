@@ -29,9 +29,9 @@ Otherwise the cluster is the cheapest machine on AWS that fits, from a t3.small 
 are asked for the options that you leave out. Elsewhere, main.ts gets placeholders. The size is an estimate, with 256 MiB for
 a service whose needs are unknown. If yours need more, first set mem_reservation in the Compose file.
 
-With --backup, secrets.auto.tfvars gets the backups' password: RESTIC_PASSWORD or RESTIC_PASSWORD_FILE, or else a new one. For
-your own server, it also gets the bucket's key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A cluster on AWS reaches
-Amazon S3 with an IAM role. TF_VAR_backup_key_id and TF_VAR_backup_key override both. Otherwise you add the key there.
+With --backup, secrets.auto.tfvars gets the backups' password: RESTIC_PASSWORD or RESTIC_PASSWORD_FILE, unless
+RESTIC_REPOSITORY names another repository, or else a new one. It gets the bucket's key from TF_VAR_backup_key_id and
+TF_VAR_backup_key, or you add the key there. Without a key, a cluster on AWS reaches Amazon S3 with an IAM role.
 
 The folder may be in your application's repository. You can rename it later. If you move it, correct "files" in main.ts.
 

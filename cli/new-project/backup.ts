@@ -20,7 +20,10 @@ const LOCAL_WARNING =
 const REPOSITORY = /^(?:(?:local:)?\/|(s3|b2|azure|sftp|rest|gs|swift|rclone):)\P{Cc}+$/u;
 
 /**
- * @param isOnAws whether the AWS key in the environment is the one that creates machines, which no server must get
+ * The server gets only the key in `TF_VAR_backup_key_id` and `TF_VAR_backup_key`. One in a variable such as `AWS_ACCESS_KEY_ID` is the
+ * user's own, and may open a whole account.
+ *
+ * @param isOnAws whether the cluster can reach Amazon S3 with a role
  * @throws Error if this is no address of restic; it is not quoted, as it may contain a password
  */
 export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.ProcessEnv): BackupPlan {
@@ -32,27 +35,24 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
     );
   const bucket = isOnAws && !env.TF_VAR_backup_key ? AMAZON_BUCKET.exec(repository)?.[1] : undefined;
   const login = bucket === undefined ? (LOGINS[kind] ?? {}) : {};
-  const isUsable = kind !== "s3" || !(isOnAws || env.AWS_SESSION_TOKEN);
-  const sources = Object.entries(login).map(([name, variable]) => ({
-    variable,
-    source: [`TF_VAR_${variable}`, ...(isUsable ? [name] : [])].find((one) => env[one]),
-  }));
-  const taken = sources.flatMap(({ source }) => source ?? []);
-  const missing = sources.flatMap(({ variable, source }) => (source ? [] : variable));
-  const [password, isSecret] = [ownPassword(env), /\/\/[^/:]*:[^/]*@/.test(repository)];
-  const key = `The server gets the key in ${taken.join(" and ")}. If that opens more than the bucket, put another one into ${SECRETS_FILE}.`;
+  const keys = Object.values(login).map(
+    (variable) => [variable, env[`TF_VAR_${variable}`] || undefined] as const,
+  );
+  const taken = keys.flatMap(([variable, value]) => (value ? `TF_VAR_${variable}` : []));
+  const missing = keys.flatMap(([variable, value]) => (value ? [] : variable));
+  const [password, isSecret] = [ownPassword(repository, env), /\/\/[^/:]*:[^/]*@/.test(repository)];
   return {
     repository: isSecret ? undefined : repository,
     bucket,
     variables: { ...login, ...(isSecret && { RESTIC_REPOSITORY: "backup_repository" }) },
     secrets: {
       backup_password: password || newPassword(),
-      ...Object.fromEntries(sources.map(({ variable, source }) => [variable, source && env[source]])),
+      ...Object.fromEntries(keys),
       ...(isSecret && { backup_repository: repository }),
     },
     notes: [
       `The data is backed up every night at 04:00 UTC, with ${password ? "your password for restic" : "a new password"}. 14 backups are kept.`,
-      ...(taken.length > 0 ? [key] : []),
+      ...(taken.length > 0 ? [`The server gets the key in ${taken.join(" and ")}.`] : []),
       ...(kind === "local" ? [LOCAL_WARNING] : []),
     ],
     todos:
@@ -62,8 +62,9 @@ export function planBackup(repository: string, isOnAws: boolean, env: NodeJS.Pro
   };
 }
 
-/** The password that restic would use here, because the repository may exist already. */
-function ownPassword(env: NodeJS.ProcessEnv): string | undefined {
+/** The password that restic would use here, because the repository may exist already; none if the shell is set up for another one. */
+function ownPassword(repository: string, env: NodeJS.ProcessEnv): string | undefined {
+  if (env.RESTIC_REPOSITORY_FILE || (env.RESTIC_REPOSITORY || repository) !== repository) return undefined;
   const file = env.RESTIC_PASSWORD_FILE;
   if (!file) return env.RESTIC_PASSWORD;
   if (fs.existsSync(file)) return fs.readFileSync(file, "utf8").trim();

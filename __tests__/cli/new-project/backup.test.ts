@@ -6,7 +6,8 @@ import { writeProject } from "../../compose/projects";
 import { planFor } from "./support";
 
 const BUCKET = "s3:s3.example.com/backups";
-const KEY = { AWS_ACCESS_KEY_ID: "the-id", AWS_SECRET_ACCESS_KEY: "hidden-key" };
+const KEY = { AWS_ACCESS_KEY_ID: "own-id", AWS_SECRET_ACCESS_KEY: "own-key" };
+const GIVEN = { TF_VAR_backup_key_id: "the-id", TF_VAR_backup_key: "hidden-key" };
 
 async function create(args: string[], env = {}) {
   const [folder, plan] = [writeProject({}), await planFor(["--backup", ...args], undefined, { env })];
@@ -34,7 +35,11 @@ it("the example on AWS backs up to a bucket of its own, which its job may create
 
 describe("new --backup", () => {
   it("replaces the example's backup, and keeps restic's password and key as secrets", async () => {
-    const { shown, secrets } = await create([BUCKET, "--hosts"], { ...KEY, RESTIC_PASSWORD: 'hidden"${a}' });
+    const { shown, secrets } = await create([BUCKET, "--hosts"], {
+      ...KEY,
+      ...GIVEN,
+      RESTIC_PASSWORD: 'hidden"${a}',
+    });
 
     expect(shown.match(/repository: .*|hidden/g)).toEqual([`repository: "${BUCKET}",`]);
     expect(secrets).toContain(
@@ -43,13 +48,25 @@ describe("new --backup", () => {
   });
 
   it.each([
-    ["that creates the machines", [], KEY],
-    ["that expires", ["--hosts"], { ...KEY, AWS_SESSION_TOKEN: "token" }],
-  ])("asks for another key than one %s", async (_, args, env) => {
-    const { shown, secrets } = await create([BUCKET, ...args], env);
+    [[BUCKET], KEY],
+    [[BUCKET, "--hosts"], KEY],
+    [["s3:s3.amazonaws.com/backups", "--hosts"], KEY],
+    [["b2:backups", "--hosts"], { B2_ACCOUNT_ID: "own-id", B2_ACCOUNT_KEY: "own-key" }],
+    [["azure:backups:/", "--hosts"], { AZURE_ACCOUNT_NAME: "own-id", AZURE_ACCOUNT_KEY: "own-key" }],
+  ])("asks for a key for %j, instead of taking the user's own", async (args, env) => {
+    const { shown, secrets } = await create(args, env);
 
     expect(secrets.match(/^\w+/gm)).toEqual(["database_password", "backup_password"]);
     expect(shown).toContain("set backup_key_id and backup_key in secrets.auto.tfvars");
+  });
+
+  it.each([
+    [BUCKET, true],
+    ["sftp:nas:/laptop", false],
+  ])("with RESTIC_REPOSITORY=%s, taking restic's password is %s", async (repository, isTaken) => {
+    const { secrets } = await create([BUCKET], { RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: "hidden" });
+
+    expect(secrets.includes("hidden")).toBe(isTaken);
   });
 
   it("uses a role for Amazon S3 on AWS, unless a key is given for the backup", async () => {
