@@ -43,6 +43,8 @@ app.synth();
 `;
 
 const PASSPHRASE = "a passphrase";
+/** The keys that also have an agent to themselves. */
+const ALONE = ["held", "locked"];
 const APPLY = ["terraform", "-chdir=cdktf.out/stacks/demo", "apply", "-auto-approve", "-no-color"];
 const DEPLOYS = ["cdktf-mesos", "cdktf"].map((name) => [name, "deploy", "--skip-synth", "--auto-approve"]);
 
@@ -98,6 +100,8 @@ describeTerraform(
           at(name),
         ]);
       execFileSync("ssh-add", ["-q", ...held], optionsWith(agent()));
+      for (const name of ALONE)
+        execFileSync("ssh-add", ["-q", name], optionsWith({ SSH_AUTH_SOCK: at(`agent of ${name}`) }));
       const accepted = ["held", "locked", "readable", "unloaded"].map((name) => read(`${name}.pub`)).join("");
       fs.writeFileSync(at("machine.keys"), accepted);
       fs.writeFileSync(at("bastion.keys"), accepted + read("jump.pub"));
@@ -113,6 +117,7 @@ describeTerraform(
       port = await freePort();
       fs.mkdirSync(at(".ssh"));
       await start("ssh-agent", "-D", "-a", at("my agent"));
+      for (const name of ALONE) await start("ssh-agent", "-D", "-a", at(`agent of ${name}`));
       makeKeys();
       const sshd = fromConda("openssh", "openssh=10.5p1", "sshd");
       await start("unshare", "-rm", join(__dirname, "../support/bin/run-sshd"), sshd, mockHome, `${port}`);
@@ -142,9 +147,21 @@ describeTerraform(
     ])(
       "Terraform alone, with the programs of macOS, logs in with %s, through a bastion with %s",
       async (key, ofBastion) => {
-        succeed(await run(APPLY, { ...agent(), ...keys(key, ofBastion), PATH: macosPath(mockHome) }));
+        const own = { SSH_AUTH_SOCK: at(`agent of ${key.replace(".pub", "")}`) };
+        succeed(await run(APPLY, { ...own, ...keys(key, ofBastion), PATH: macosPath(mockHome) }));
 
-        expect(forwarded()).toHaveLength(10);
+        expect(forwarded()).toHaveLength(1);
+      },
+    );
+
+    it.each(["held.pub", "locked"])(
+      "Terraform alone does not connect with %s, if it would forward other keys",
+      async (key) => {
+        const { code, output } = await run(APPLY, { ...agent(), ...keys(key) });
+
+        expect(fs.existsSync(at("forwarded"))).toBe(false);
+        expect(output).toContain("with 9 keys that this cluster does not use; run npx cdktf deploy");
+        expect(code).not.toBe(0);
       },
     );
 
@@ -166,6 +183,12 @@ describeTerraform(
         succeed(await run(command, keys("readable", "jump.pub")));
 
         expect(forwarded()).toHaveLength(2);
+      });
+
+      it("forwards only the stack's key of SSH_AUTH_SOCK", async () => {
+        succeed(await run(command, { ...agent(), ...keys("locked") }));
+
+        expect(forwarded()).toHaveLength(1);
       });
 
       it("prints the command for a locked key without a terminal", async () => {

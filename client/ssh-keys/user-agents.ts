@@ -13,6 +13,9 @@ const TIME_LIMIT_MS = 60_000;
 /** Lists the sockets of the user's agents for the steps, one a line. */
 export const USER_AGENTS_VARIABLE = "CDKTF_MESOS_USER_AGENTS";
 
+/** Has the socket of the agent that our commands give to Terraform, if they know that it has only the keys of the stack. */
+export const STACK_AGENT_VARIABLE = "CDKTF_MESOS_STACK_AGENT";
+
 /** Tests set this variable, so that a rehearsal or the lab uses their ssh-agent. */
 const TEST_AGENT = "CDKTF_MESOS_TEST_AGENT";
 

@@ -6,6 +6,7 @@ import {
   type HeldKey,
   ignoresAgents,
   keysIn,
+  STACK_AGENT_VARIABLE,
   USER_AGENTS_VARIABLE,
   userAgents,
 } from "../ssh-keys/user-agents";
@@ -43,9 +44,10 @@ export async function agentEnvironment(
     else if (needsAgent(key) && !destroys) throw new Error(notHeld(key));
   }
   if (held.length === 0) return own;
-  // A path that only Terraform knows may mean any key.
+  // A path that only Terraform knows may mean any key. The steps then refuse an agent with keys that their cluster does not use.
   const others = keys.length < files.length ? keysIn(process.env.SSH_AUTH_SOCK) : [];
-  return { ...own, SSH_AUTH_SOCK: await startRelay([...held, ...others]) };
+  const socket = await startRelay([...held, ...others]);
+  return { ...own, SSH_AUTH_SOCK: socket, ...(others.length === 0 && { [STACK_AGENT_VARIABLE]: socket }) };
 }
 
 /** The paths of the keys that the library's scripts get. Expressions other than variables stay as they are. */

@@ -101,7 +101,11 @@ export interface StepInputs extends DeployStepInputs {
    */
   "clean-host": OnMachine & { readonly clusters: string };
   /** Checks or records the host keys of machines, before Terraform connects to them. */
-  "check-host-keys": { readonly access: DeclaredAccess };
+  "check-host-keys": {
+    readonly access: DeclaredAccess;
+    /** The keys of the cluster's other hosts, which Terraform's agent may have too. */
+    readonly otherKeys?: readonly string[];
+  };
 }
 
 /** The name of a step. */

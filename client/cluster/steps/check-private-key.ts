@@ -7,7 +7,7 @@ import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { expandHome, readKey } from "../../ssh-keys/read-key";
 import { findHeld } from "../../ssh-keys/user-agents";
 import { progress } from "../../terminal/print";
-import { isAgentKey, loadKey, requireInAgent, requireOpenSsh } from "./keys";
+import { isAgentKey, loadKey, refuseForeignKeys, requireInAgent, requireOpenSsh } from "./keys";
 
 /** The same deploy may write the key. */
 const WAIT_SEC = 30;
@@ -27,6 +27,7 @@ export async function checkPrivateKey({ file, others = [] }: StepInputs["check-p
         `the private key file ${file} is of the kind ${kind}, which EC2 does not take; make another: ssh-keygen -t ed25519 -N '' -f ~/.ssh/NAME`,
       );
   }
+  if ([file, ...others].some(isAgentKey)) refuseForeignKeys([file, ...others]);
 }
 
 async function awaitFile(file: string): Promise<void> {

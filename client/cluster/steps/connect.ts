@@ -2,7 +2,7 @@ import type { StepAccess } from "../../../lib/contracts/step-access";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import type { Machine } from "../ssh/machine";
 import { checkKeys } from "./host-keys";
-import { isAgentKey, requireInAgent } from "./keys";
+import { isAgentKey, refuseForeignKeys, requireInAgent } from "./keys";
 import { declaredOf, machinesOf } from "./machines";
 import { requireCurrentState } from "./mark-copy";
 
@@ -30,15 +30,20 @@ export async function connectOne(...args: Parameters<typeof connect>): Promise<M
 }
 
 /** Prepares Terraform's own connections, which come next: one or two to each machine, and more only where nothing else connects. */
-export async function checkHostKeys({ access }: StepInputs["check-host-keys"]): Promise<void> {
+export async function checkHostKeys({
+  access,
+  otherKeys = [],
+}: StepInputs["check-host-keys"]): Promise<void> {
   const all = machinesOf(access, { shares: false });
   await checkKeys(all);
   const bastionKey = all.bastion?.route.machine.keyFile;
   // `sshConnection` in the library decides which keys Terraform asks the agent for.
   const needsAll = bastionKey !== undefined && isAgentKey(bastionKey);
   if (needsAll) requireInAgent(bastionKey);
-  for (const file of new Set(all.machines.map(({ route }) => route.machine.keyFile)))
-    if (needsAll || isAgentKey(file)) requireInAgent(file);
+  const files = [...new Set(all.machines.map(({ route }) => route.machine.keyFile))];
+  const inAgent = files.filter((file) => needsAll || isAgentKey(file));
+  inAgent.forEach(requireInAgent);
+  if (inAgent.length > 0) refuseForeignKeys([access.keyFile, ...files, ...otherKeys]);
   await requireCurrentState(access);
   for (const machine of all.machines) await machine.awaitTurns(2);
 }

@@ -4,8 +4,16 @@ import * as path from "node:path";
 import { succeeds } from "../../../lib/contracts/attempt";
 import { holdKey, notHeld } from "../../ssh-keys/hold-key";
 import { expandHome, type Key, needsAgent, readKey, textOf } from "../../ssh-keys/read-key";
-import { findHeld, type HeldKey, USER_AGENTS_VARIABLE } from "../../ssh-keys/user-agents";
+import {
+  findHeld,
+  type HeldKey,
+  isSameKey,
+  keysIn,
+  STACK_AGENT_VARIABLE,
+  USER_AGENTS_VARIABLE,
+} from "../../ssh-keys/user-agents";
 import { isOnPath } from "../../terminal/find-program";
+import { plural } from "../../../lib/contracts/plural";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { KeyAgent } from "../deployed-cluster";
 import { writeIdentity } from "../ssh/key-agent";
@@ -32,6 +40,29 @@ export function requireInAgent(file: string): void {
   const key = readKey(file);
   if (key === undefined) throw new Error(problemOf(file));
   writeIdentity(file, heldBy([process.env.SSH_AUTH_SOCK], key));
+}
+
+/**
+ * Terraform forwards its whole agent to each machine, where root could log in elsewhere with any key of it.
+ *
+ * @param files all keys of the cluster
+ * @throws Error with the fix, if that agent has another key
+ */
+export function refuseForeignKeys(files: readonly string[]): void {
+  const socket = process.env.SSH_AUTH_SOCK;
+  if (socket === process.env[STACK_AGENT_VARIABLE]) return;
+  const own = files.flatMap((file) => readKey(file) ?? []);
+  const { length } = keysIn(socket).filter((held) => !own.some((key) => isSameKey(key, held)));
+  if (length === 0) return;
+  const fix =
+    process.env[USER_AGENTS_VARIABLE] === undefined
+      ? "run npx cdktf deploy, which forwards only the cluster's keys"
+      : "write each key's path in the program as a text or a variable, so that the deploy can single it out";
+  const paths = own.map((key) => shellWord(key.path.replace(/\.pub$/, "")));
+  throw new Error(
+    `Terraform would forward your ssh-agent to the machines, with ${plural(length, "key")} that this cluster does not use; ${fix}. ` +
+      `Or start an agent for this cluster alone: eval "$(ssh-agent)" && ssh-add ${[...new Set(paths)].join(" ")}`,
+  );
 }
 
 /** Whether a file is a key with a passphrase or a public key, or only FILE.pub exists. */

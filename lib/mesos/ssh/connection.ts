@@ -9,6 +9,7 @@ import {
 import type { Construct } from "constructs";
 import { resolvedOnce } from "../../private/resolved-once";
 import { knownHosts } from "./host-keys";
+import { otherKeyFiles } from "./host-logins";
 import type { MesosHost } from "./mesos-host";
 import { agentIdentity, needsAgent, privateKey } from "./private-key";
 import type { ResolvedSshAccess } from "./ssh-access";
@@ -92,7 +93,8 @@ export function sshConnection(access: ResolvedSshAccess, machine: MesosHost): SS
 }
 
 /**
- * Readable keys go without the user's ssh-agent, which may have stopped, and which Terraform would forward to the machine.
+ * Readable keys go without the user's ssh-agent, which may have stopped, and which Terraform would forward to the machine. No setting
+ * turns that off, so `check-host-keys` refuses an agent with other keys than the cluster's.
  *
  * Terraform offers a bastion without a readable key the machine's key, and then never asks the agent. So the agent must have both.
  */
@@ -129,9 +131,13 @@ export function onNode(
       })),
       after,
     });
+  const otherKeys = otherKeyFiles(access);
   return [
     // It records them if none are known.
-    localStep(scope, "check-host-keys", { access: stepAccess(access, [machine]) }),
+    localStep(scope, "check-host-keys", {
+      access: stepAccess(access, [machine]),
+      ...(otherKeys.length > 0 && { otherKeys }),
+    }),
     ...steps.map((step) => {
       if (step.type === "shared") return shared(step);
       return step.type === "local-exec" ? step : { ...step, connection };
