@@ -10,8 +10,9 @@ export function describePlans(
 ): void {
   describe("the plan", () => {
     const TASK = `const place = new (require("cdktf").TerraformVariable)(stack, "place", { default: "<covert>", sensitive: true });
+      const held = new (require("@cdktf/provider-null/lib/resource").Resource)(stack, "Held", { triggers: { place: place.stringValue } });
       new MesosTask(stack, "Edited", { cluster, taskName: "edited", image: "edited:1", replicas: 1, cpus: 0.1, memoryMiB: 32,
-        startTimeoutSec: 20, environment: { LEVEL: "info", PLACE: place.stringValue }, routes: [{ port: 80, path: "/edited" }] });`;
+        startTimeoutSec: 20, environment: { LEVEL: "info", PLACE: held.getStringAttribute("triggers.place") }, routes: [{ port: 80, path: "/edited" }] });`;
 
     /** The frameworks of the edited service. Each start of a replica has a new one. */
     async function frameworks(): Promise<string[]> {

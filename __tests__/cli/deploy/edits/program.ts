@@ -99,7 +99,8 @@ function declare(
 ): void {
   new NullProvider(stack, "Null");
   const tasks = program.tasks.filter((task) => task.stack === stack.node.id);
-  const covert = new TerraformVariable(stack, "covert", { sensitive: true }).stringValue;
+  // The model of Terraform treats its value as sensitive, like the password of a resource.
+  const covert = new TerraformVariable(stack, "covert", {}).stringValue;
   const password = TaskSecret.fromVariable(stack, "password");
   for (const {
     id,

@@ -7,7 +7,13 @@ import { dropCircularWaits } from "../../../private/circular-waits";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { FINGERPRINTS_TRIGGER, VALUE_PREFIX } from "../../../contracts/spec-record";
 import { fingerprintsTrigger } from "../task-definitions/fingerprints";
-import { hasLazyText, specTriggers, withLazyTexts } from "../task-definitions/spec-record";
+import { atSynth } from "../../../private/synth-output";
+import {
+  hasLazyText,
+  refuseSensitiveValues,
+  specTriggers,
+  withLazyTexts,
+} from "../task-definitions/spec-record";
 import { SecretRights } from "../task-definitions/secret-rights";
 import type { CompleteTask } from "../task-properties/task-rules";
 import { ApplicationUpdate } from "./application-update";
@@ -86,6 +92,7 @@ export function connectTask(
   limitSecrets(scope, installed, task);
   launcher.policies.add(scope, task, installed);
   awaitLazyTexts(scope, task, spec, version);
+  atSynth(scope, () => refuseSensitiveValues(scope, version.triggersInput ?? {}));
   launcher.followed.add(spec, version);
   launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);
 }

@@ -1,5 +1,5 @@
 /** Records a spec in triggers, as `lib/contracts/spec-record.ts` describes. */
-import { Token } from "cdktf";
+import { TerraformStack, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { shortHash } from "../../../contracts/short-hash";
 import {
@@ -7,10 +7,13 @@ import {
   type HiddenTexts,
   PART_SUFFIX,
   SPEC_TRIGGER,
+  VALUE_PREFIX,
   valueMark,
 } from "../../../contracts/spec-record";
 import type { TaskSpec } from "../../../contracts/task-spec";
+import { PropertyError } from "../../../errors";
 import { partsOf, withoutTokens } from "../../../private/placeholders";
+import { sensitivePart } from "../../../private/sensitive-values";
 import { hasLazy, terraformLiteral, withoutLazy } from "../../../private/terraform-literal";
 import { definitionText } from "./task-definition";
 
@@ -64,6 +67,36 @@ export function withoutTexts(spec: TaskSpec): ReturnType<typeof marked> & { hidd
 export function specTriggers(spec: TaskSpec, clusterName: string): Record<string, string> {
   const { json, values } = recordedSpec(spec, clusterName);
   return { [SPEC_TRIGGER]: json, ...values };
+}
+
+/** The triggers that reveal no secret: our short hashes, and certificates, which each visitor gets. */
+const HARMLESS = /^spec\.(?:terraformSecretsHash|routing\.(?:secretsHash|routes\.\d+\.chain))$/;
+
+/**
+ * Checks those triggers. Call it at synth.
+ *
+ * @throws ValidationError if one would bring a sensitive value into the state
+ */
+export function refuseSensitiveValues(scope: IConstruct, triggers: Readonly<Record<string, string>>): void {
+  for (const [trigger, value] of Object.entries(triggers)) {
+    if (!trigger.startsWith(VALUE_PREFIX) || HARMLESS.test(trigger)) continue;
+    const part = sensitivePart(TerraformStack.of(scope), value);
+    if (part === undefined) continue;
+    throw new PropertyError(
+      scope,
+      propertyOf(trigger),
+      `must have no secret, because the state records it, got ${part}; pass it in 'secrets' with TaskSecret.fromTerraform, ` +
+        "or as a file with TaskFile.fromSecret. If it is no secret, wrap it in Fn.nonsensitive",
+    );
+  }
+}
+
+/** The property from which the value of a trigger comes. The texts of `files` travel as variables. */
+function propertyOf(trigger: string): string {
+  return trigger
+    .replace(new RegExp(String.raw`${PART_SUFFIX}\d+_*$`), "")
+    .replace(/^spec\.(?:routing\.|container\.)?/, "")
+    .replace(/^environment\.file_\d+$/, "files");
 }
 
 /** @param hides whether a text or a list of words is left out */

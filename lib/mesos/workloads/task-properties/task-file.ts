@@ -21,7 +21,7 @@ export class TaskFile {
   /**
    * A file with this text, in UTF-8. Use `fromSecret` for a secret.
    *
-   * @param text may have Terraform values anywhere, which the state then contains
+   * @param text may have Terraform values anywhere, which the state then contains. So a sensitive variable is refused
    */
   public static fromText(text: string, options: TaskFileOptions = {}): TaskFile {
     return new TaskFile({ text }, options);
