@@ -1,3 +1,6 @@
+import { PRODUCTION } from "./environment-format";
+import { sha256 } from "./hash";
+
 /** Stands for the masters in the name of an image. No registry has this name, and the programs of masters and agents know it. */
 export const FOLDER_REGISTRY = "cdktf-mesos.local";
 
@@ -5,8 +8,18 @@ export const FOLDER_REGISTRY = "cdktf-mesos.local";
 export interface ImageBuild {
   readonly name: string;
   readonly tag: string;
+  /** Its tag in production, if the build gets secrets. Each environment then has the one of `tagIn`. */
+  readonly productionTag?: string;
   /** The folder with its context, its Dockerfile and more arguments, relative to the stack's folder. */
   readonly files: string;
+}
+
+/**
+ * The tag of an image whose build gets secrets. The result may depend on them, so each environment builds its own. Their values stay out,
+ * because a tag is public.
+ */
+export function tagIn(environment: string, productionTag: string): string {
+  return environment === PRODUCTION ? productionTag : sha256(`${productionTag} ${environment}`).slice(0, 16);
 }
 
 /** A secret of a build. */

@@ -1,5 +1,6 @@
 import { type Sides, testedImage, testedPin, type Wanted } from "../../../cli/deploy/promotion/rules";
 import type { ImageVersion } from "../../../client/cluster/image-versions";
+import { tagIn } from "../../../lib/contracts/image-build";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 
 const [OLD, NEW] = ["a".repeat(16), "b".repeat(16)];
@@ -14,7 +15,12 @@ function sides(
   version: Partial<ImageVersion> = {},
   pins: Partial<ListedPin>[] = [],
 ): Sides {
-  const versions = [NEW, OLD].map((tag) => ({ image: imageOf(tag), tag, digest: TESTED, ...version }));
+  const versions = [NEW, OLD, tagIn("staging", NEW)].map((tag) => ({
+    image: imageOf(tag),
+    tag,
+    digest: TESTED,
+    ...version,
+  }));
   const all = Object.entries(users).map(([name, tag]) => ({ name, isJob: false, image: imageOf(tag) }));
   return {
     name: "staging",
@@ -59,6 +65,26 @@ describe("an image from a folder", () => {
     ["the target has built it itself", sides({ "staging-web": NEW }), { stored: OTHER }, /built twice/],
   ])("is refused if %s", (_, given, wanted, error) => {
     expect(() => testedImage(given, { ...WEB, ...wanted })).toThrow(error);
+  });
+
+  describe("whose build gets secrets", () => {
+    const [wanted, ofStaging] = [{ ...WEB, productionTag: NEW }, tagIn("staging", NEW)];
+
+    it.each([ofStaging, NEW])("is the one that staging runs from the same folder, as %s", (tag) => {
+      expect(testedImage(sides({ "staging-web": tag }), wanted)?.image).toBe(imageOf(tag));
+    });
+
+    it("is refused if staging runs another folder", () => {
+      expect(() => testedImage(sides({ "staging-web": OLD }), wanted)).toThrow(`has version ${ofStaging}`);
+    });
+
+    it("may differ from production's own build only while that keeps running", () => {
+      const promote = (isNeeded: boolean) => () =>
+        testedImage(sides({ "staging-web": ofStaging }), { ...wanted, stored: OTHER, isNeeded });
+
+      expect(promote(false)).not.toThrow();
+      expect(promote(true)).toThrow("built twice");
+    });
   });
 
   it("stays if only production has it, and it does not change", () => {

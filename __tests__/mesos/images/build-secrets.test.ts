@@ -82,12 +82,24 @@ describe("buildSecrets", () => {
     expect(filesWith(TOKEN, outdir)).toEqual([]);
   });
 
-  it("come from each environment's own file, and give all the same tag", () => {
+  it("come from each environment's own file, and give each its own tag", () => {
     const folder = writeProject({ Dockerfile, token: TOKEN, "token.staging": "for staging" });
     const [production, staging] = [fromFile(folder), fromFile(folder, { environment: "staging" })];
 
     expect([production, staging].map(only).map(secretsOf)).toEqual([{ npm: TOKEN }, { npm: "for staging" }]);
-    expect([only(staging).tag, filesWith(TOKEN, staging.outdir)]).toEqual([only(production).tag, []]);
+    expect(filesWith(TOKEN, staging.outdir)).toEqual([]);
+    expect(only(staging).tag).not.toBe(only(production).tag);
+    expect(only(staging).productionTag).toBe(only(production).tag);
+  });
+
+  it("keep the builder from reusing another environment's step", () => {
+    const step = "RUN --mount=type=cache,target=/a \\\n  --mount=type=secret,id=npm npm ci\n";
+    const folder = writeProject({ Dockerfile: `FROM a\nRUN true\n${step}` });
+    const built = (environment: string) =>
+      fs.readFileSync(join(only(fromFile(folder, { environment })).files, "Dockerfile"), "utf8");
+
+    expect(built("production")).toBe(`FROM a\nRUN true\n${step}`);
+    expect(built("staging")).toBe(`FROM a\nRUN true\nARG CDKTF_MESOS_SECRETS_OF=staging\n${step}`);
   });
 
   it.each([
@@ -138,17 +150,15 @@ secrets:
     expect([filesWith(TOKEN, outdir).length, warnings]).toEqual([1, []]);
   });
 
-  it("are staging's own there, with production's tags", () => {
+  it("are staging's own there, and only an image without them is shared", () => {
     const staging = application(
       { ...all, "token.staging": "a", ".env.staging": "NPM_TOKEN=b" },
       { environment: "staging" },
     );
-    const tags = ({ builds }: Synthesized) => builds.map(({ tag }) => tag);
+    const { builds } = application(all);
 
-    expect([secretsOf(only(staging)), tags(staging)]).toEqual([
-      { file: "a", npm: "b" },
-      tags(application(all)),
-    ]);
+    expect(secretsOf(only(staging))).toEqual({ file: "a", npm: "b" });
+    expect(staging.builds.map(({ tag }, index) => tag === builds[index]?.tag)).toEqual([false, true]);
   });
 
   it("may be missing in a deploy that builds nothing: no condition of the plan asks for them", () => {

@@ -9,6 +9,7 @@ import { shortDigest } from "../../../client/cluster/pins";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import type { LoginOptions } from "../../../client/cluster/state-copy/declared-clusters";
 import { environmentsIn } from "../../../client/stacks/environments";
+import { warn } from "../../../client/terminal/print";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { PROMOTED_VARIABLE, type PromotedImages } from "../../../lib/contracts/image-build";
 import { deployedClusters } from "../deployed-clusters";
@@ -70,6 +71,10 @@ export class Promotion {
       const isNeeded = action === "create" || action === "replace";
       const wanted = { ...build, tasks: users, isNeeded, stored: stored.get(cluster)?.get(build.tag) };
       const tested = testedImage(this.sidesOf(planned, cluster), wanted);
+      if (tested !== undefined && tested.digest !== (wanted.stored ?? tested.digest))
+        warn(
+          `${build.name} is unchanged, so it keeps the image that was built with its own secrets, not that of ${this.from}`,
+        );
       if (tested === undefined || !isNeeded) continue;
       const isMissing = wanted.stored === undefined || this.images.get(build.tag)?.isMissing === true;
       this.images.set(build.tag, { ...tested, isMissing });

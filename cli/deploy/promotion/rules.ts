@@ -1,6 +1,7 @@
 /** Decides whether a deploy would ship exactly what another environment runs. */
 import { declaredName, type EnvironmentScope } from "../../../client/cluster/environment-scope";
 import { shortDigest } from "../../../client/cluster/pins";
+import { tagIn } from "../../../lib/contracts/image-build";
 import { parseImageName } from "../../../lib/contracts/image-name";
 import type { ListedPin } from "../../../lib/contracts/pin-format";
 import type { Source } from "./source";
@@ -9,6 +10,8 @@ import type { Source } from "./source";
 export interface Wanted {
   readonly name: string;
   readonly tag: string;
+  /** Only if its build gets secrets. */
+  readonly productionTag?: string;
   /** Its services and jobs. */
   readonly tasks: readonly string[];
   /** Whether this deploy would build it if the masters lacked it. */
@@ -38,24 +41,28 @@ function isCounterpart({ cluster, target }: Sides, ofSource: string, ofTarget: s
 /**
  * The source's image for one that the target declares.
  *
- * @returns undefined if only the target has it, and it does not change
+ * @returns undefined if only the target has it, and it does not change. The digest is another than `stored` only if the target keeps
+ * running an image that it has built with its own secrets
  * @throws Error with the fix, unless the source runs exactly this version
  */
 export function testedImage(
   sides: Sides,
-  { name, tag, tasks, isNeeded, stored }: Wanted,
+  { name, tag, productionTag, tasks, isNeeded, stored }: Wanted,
 ): Tested | undefined {
+  // With production's tag, the source runs the very image that production has for this folder.
+  const tags = productionTag === undefined ? [tag] : [tagIn(sides.name, productionTag), productionTag];
+  const isSame = (version?: { readonly tag: string }) => tags.includes(version?.tag ?? "");
   const users = sides.images.flatMap((image) =>
     image.users.map((user) => ({ ...user, version: image.versions.find((one) => one.image === user.image) })),
   );
   const counterparts = users.filter((user) => tasks.some((task) => isCounterpart(sides, user.name, task)));
-  const other = counterparts.find(({ version }) => version?.tag !== tag);
+  const other = counterparts.find(({ version }) => !isSame(version));
   if (other !== undefined)
     throw new Error(
-      `${name} has version ${tag} in this folder, but ${other.name} runs ${other.version?.tag}. Check out the commit that ` +
+      `${name} has version ${tags[0]} in this folder, but ${other.name} runs ${other.version?.tag}. Check out the commit that ` +
         `${sides.name} runs, or deploy this one there first. Files that Git ignores and build arguments count too`,
     );
-  const version = (counterparts[0] ?? users.find((user) => user.version?.tag === tag))?.version;
+  const version = (counterparts[0] ?? users.find((user) => isSame(user.version)))?.version;
   if (version === undefined && !isNeeded) return undefined;
   if (version === undefined) throw new Error(`${name} would be built, because ${sides.name} does not run it`);
   const { image, digest, hasFailed } = version;
@@ -65,7 +72,8 @@ export function testedImage(
       `the masters of ${sides.name} do not have version ${tag} of ${name}. Images in Amazon ECR cannot be promoted; ` +
         `for others, run deploy ${sides.name} --repair, and test again`,
     );
-  if (stored !== undefined && stored !== digest)
+  const mayKeepOwn = productionTag !== undefined && !isNeeded;
+  if (stored !== undefined && stored !== digest && !mayKeepOwn)
     throw new Error(
       `version ${tag} of ${name} was built twice: it is ${shortDigest(digest)} in ${sides.name}, and ${shortDigest(stored)} here. ` +
         `A version never changes its image, so make a new one: change a file or the image's 'version', and deploy ${sides.name}`,

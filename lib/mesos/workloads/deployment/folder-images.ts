@@ -135,7 +135,8 @@ export class FolderImages extends Construct {
   private deploy(task: Construct, plan: ImagePlan): DeployedImage {
     const { launcher } = this;
     const scope = new Construct(this, plan.name);
-    const build = { name: plan.name, tag: plan.tag, files: new BuildFiles(scope, "Files", plan).path };
+    const { name, tag, productionTag } = plan;
+    const build = { name, tag, productionTag, files: new BuildFiles(scope, "Files", plan).path };
     const ecr =
       plan.store === ImageStore.MASTERS
         ? undefined

@@ -10,6 +10,8 @@ export interface Instruction {
   readonly rest: string;
   /** The escape character of the file. */
   readonly escape: string;
+  /** The index of its first line. */
+  readonly start: number;
 }
 
 /** Stands in a word for a part that the Dockerfile alone does not determine. No path can have this character. */
@@ -28,27 +30,28 @@ export function instructionsOf(text: string): Instruction[] {
   );
   const escape = directives.some((line) => /^\s*#\s*escape\s*=\s*`/i.test(line)) ? "`" : "\\";
   const instructions: Instruction[] = [];
-  let [pending, ends] = ["", [] as string[]];
-  for (const line of lines) {
+  let [pending, ends, start] = ["", [] as string[], 0];
+  for (const [index, line] of lines.entries()) {
+    if (pending === "") start = index;
     if (ends.length > 0) {
       if ([`<<${line}`, `<<-${line.replace(/^\t+/, "")}`].includes(ends.at(-1) ?? "")) ends.pop();
     } else if (/^\s*(?:#|$)/.test(line)) continue;
     else if (line.trimEnd().endsWith(escape)) pending += line.trimEnd().slice(0, -1);
     else {
-      const instruction = readInstruction(pending + line, escape);
+      const instruction = readInstruction(pending + line, escape, start);
       instructions.push(instruction);
       [pending, ends] = ["", hereDocuments(instruction).reverse()];
     }
   }
-  return pending.trim() === "" ? instructions : [...instructions, readInstruction(pending, escape)];
+  return pending.trim() === "" ? instructions : [...instructions, readInstruction(pending, escape, start)];
 }
 
-function readInstruction(line: string, escape: string): Instruction {
+function readInstruction(line: string, escape: string, start: number): Instruction {
   const [, keyword = "", options = "", rest = ""] = /^(\S+)\s*((?:--\S+\s+)*)(.*)$/s.exec(line.trim()) ?? [];
   const flags = [...options.matchAll(/--([^\s=]+)=?(\S*)/g)].map(
     ([, name = "", value = ""]) => [name, value] as const,
   );
-  return { keyword: keyword.toUpperCase(), flags: new Map(flags), rest, escape };
+  return { keyword: keyword.toUpperCase(), flags: new Map(flags), rest, escape, start };
 }
 
 /** Each as `<<NAME` or `<<-NAME`. */

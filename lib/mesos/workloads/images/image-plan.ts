@@ -3,6 +3,8 @@ import { basename, join, relative, resolve } from "node:path";
 import { Annotations, App } from "cdktf";
 import type { Construct } from "constructs";
 import { ORIGINAL_PROJECT } from "../../../contracts/context-keys";
+import { tagIn } from "../../../contracts/image-build";
+import { environmentAround, environmentsOf } from "../../../private/environments";
 import { PropertyError, ValidationError } from "../../../errors";
 import {
   type PropertyKinds,
@@ -25,7 +27,13 @@ import { readDockerfile } from "./dockerfile";
 import { checkEnvFile, otherEnvFiles, refuseCopiedSecrets, refuseProductionFiles } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
-import { readSecrets, secretPatterns, type SecretValue, validateBuildSecrets } from "./secret-values";
+import {
+  readSecrets,
+  secretPatterns,
+  type SecretValue,
+  validateBuildSecrets,
+  withOwnCache,
+} from "./secret-values";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
 import { hasPlaceholder } from "../../../private/placeholders";
 import { invalid } from "../../../private/value-checks";
@@ -38,6 +46,8 @@ export interface ImagePlan {
   readonly store: ImageStore;
   /** Hash of everything below but the place of the folder and the values of the secrets. */
   readonly tag: string;
+  /** The tag in production, if each environment has its own. */
+  readonly productionTag?: string;
   readonly folder: string;
   readonly entries: readonly ContextEntry[];
   /** Content of the Dockerfile. */
@@ -93,7 +103,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
       ...secrets.map(({ id }) => id),
     ];
     const tag = sha256(JSON.stringify(input)).slice(0, 16);
-    return { name, store, tag, folder, entries, dockerfile, args, secrets };
+    return forEnvironment(scope, { name, store, tag, folder, entries, dockerfile, args, secrets });
   } catch (error) {
     if (error instanceof ValidationError) throw error;
     refuseUnreadable(scope, folder, file, error as NodeJS.ErrnoException);
@@ -104,6 +114,15 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
         (error as Error).message,
     );
   }
+}
+
+/** Only `deploy --from` may bring an image that was built with one environment's secrets into another. */
+function forEnvironment(scope: Construct, plan: ImagePlan): ImagePlan {
+  if (plan.secrets.length === 0 || environmentsOf(scope) === undefined) return plan;
+  const [environment, productionTag] = [environmentAround(scope), plan.tag];
+  if (environment === undefined) return { ...plan, productionTag };
+  const dockerfile = withOwnCache(plan.dockerfile, environment);
+  return { ...plan, productionTag, tag: tagIn(environment, productionTag), dockerfile };
 }
 
 /** Such a path is usually the data of a container that has run as another user. */

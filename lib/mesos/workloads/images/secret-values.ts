@@ -13,6 +13,7 @@ import { statsOf } from "../../../private/file-kind";
 import { hasPlaceholder } from "../../../private/placeholders";
 import { invalid } from "../../../private/value-checks";
 import { BuildSecret, type BuildSecretSource } from "./build-secret";
+import { instructionsOf } from "./dockerfile-syntax";
 
 /** A secret of a build, with its value unless it is missing. */
 export interface SecretValue extends ListedSecret {
@@ -96,6 +97,20 @@ function fromText(source: Exclude<BuildSecretSource, { file: string }>): { value
     // eslint-disable-next-line no-restricted-properties -- the program has asked for this variable
     "variable" in source ? { value: process.env[source.variable], fix: `set ${source.variable}` } : source;
   return { value: value === undefined ? undefined : Buffer.from(value), fix };
+}
+
+/**
+ * A Dockerfile whose steps with secrets are cached for one environment alone. Builders ignore the value of a secret, so they would reuse
+ * the layer that another environment's secret has made.
+ */
+export function withOwnCache(dockerfile: string, environment: string): string {
+  const [lines, instructions] = [dockerfile.split("\n"), instructionsOf(dockerfile)];
+  for (const [index, { keyword, start }] of instructions.entries()) {
+    const text = lines.slice(start, instructions[index + 1]?.start).join("\n");
+    if (keyword === "RUN" && text.includes("type=secret"))
+      lines[start] = `ARG CDKTF_MESOS_SECRETS_OF=${environment}\n${lines[start]}`;
+  }
+  return lines.join("\n");
 }
 
 /** A rehearsal has a home of its own, and its copy of the project lacks hidden files. Its builds are real, so they get the user's files. */

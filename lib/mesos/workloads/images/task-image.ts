@@ -50,7 +50,8 @@ export interface FolderImageOptions {
   /**
    * Secrets for `RUN --mount=type=secret,id=ID` in the Dockerfile, by their ids. They enter neither the image nor the state.
    *
-   * The image's tag depends on their ids, but not on their values. So as in Docker, a new value builds nothing.
+   * The image's tag depends on their ids, but not on their values. So as in Docker, a new value builds nothing. Each
+   * `Environment` builds its own image, unless `deploy --from` promotes one.
    *
    * @default - none
    */
