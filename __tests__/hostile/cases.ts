@@ -1171,6 +1171,11 @@ export const TEXTS: Places<string> = {
     put: (stack, path) => route(stack, { rateLimits: [{ requests: 1, path }] }),
     named: "routes.rateLimits.path",
   },
+  "RouteRateLimit.methods": {
+    like: ["POST"],
+    put: (stack, method) => route(stack, { rateLimits: [{ requests: 1, methods: [method] }] }),
+    named: "routes.rateLimits.methods",
+  },
   "RouteRedirect.pattern": {
     like: ["/seven/(.*)"],
     put: (stack, pattern) => route(stack, { redirects: [{ pattern, location: "/" }] }),

@@ -192,7 +192,12 @@ describe("NetworkLoadBalancer", () => {
 
 describe("LoadBalancer on a cluster with routers", () => {
   it.each([
-    [80, HEALTH_PATH, "${toset([])}", { behindHttps: true, trustedProxies: ["10.0.0.0/16"] }],
+    [
+      80,
+      HEALTH_PATH,
+      "${toset([])}",
+      { behindHttps: true, trustedProxies: [], edgeProxies: ["10.0.0.0/16"] },
+    ],
     [31080, "/", '${toset(["192.0.2.0/24"])}', { behindHttps: false, trustedProxies: [] }],
   ])("is their proxy only at port 80: %d", (port, path, direct, settings) => {
     const stack = testStack();

@@ -503,7 +503,7 @@ describe("the routers of a cluster", () => {
     const stack = testStack();
     hosts(stack, { ...OFFICE, behindCloudflare });
 
-    expect(/trustedProxies[^\]]*104\.16\.0\.0\/13/.test(JSON.stringify(stack.toTerraform()))).toBe(
+    expect(/edgeProxies[^\]]*104\.16\.0\.0\/13/.test(JSON.stringify(stack.toTerraform()))).toBe(
       behindCloudflare,
     );
   });

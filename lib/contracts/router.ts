@@ -15,6 +15,18 @@ export const CONFIGURATION_HEADER = "x-configuration";
 /** Header that distinguishes a router's 404 from an application's. */
 export const NO_ROUTE_HEADER = "x-no-route";
 
+/** The most proxies in a row that a router passes over to find the client. */
+export const MOST_PROXIES = 8;
+
+/** A client may send this many times more CORS preflights than a limit allows requests. */
+export const PREFLIGHT_FACTOR = 10;
+
+/** Headers by which applications let a request stand for another method. */
+export const METHOD_HEADERS = ["x-http-method-override", "x-http-method", "x-method-override"];
+
+/** A browser's preflight has none of these headers. */
+export const NOT_IN_PREFLIGHTS = ["authorization", "cookie", ...METHOD_HEADERS];
+
 /** The monitoring and `status` warn this many days before a certificate expires. */
 export const CERTIFICATE_DAYS = 14;
 

@@ -181,6 +181,8 @@ export interface RouteSpec {
     readonly requests: number;
     readonly periodSec: number;
     readonly path?: string;
+    /** With `HEAD` if it has `GET`. */
+    readonly methods?: readonly string[];
   }[];
   readonly responseTimeoutSec?: number;
   readonly requestLog?: false;

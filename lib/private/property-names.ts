@@ -50,7 +50,7 @@ export const PROPERTY_NAMES = {
   ProjectReferenceOptions: "cluster workspace ssh:SshAccess provider:TerraformProvider directory repair defaultsVersion:DefaultsVersion protection:Protection fixedAddresses:boolean forget:boolean dependsOn:ITerraformDependable[]",
   ProtectionOptions: "protection:Protection networks:[] clusterAccess:ClusterAccess[]",
   PublishedPort: "port:number cidrs:[] taskPort:number protocol:PortProtocol keepClientAddress:boolean",
-  RouteRateLimit: "requests:number periodSec:number path",
+  RouteRateLimit: "requests:number periodSec:number path methods:[]",
   RouteRedirect: "pattern location permanent:boolean",
   RouterOptions: "cidrs:[] routeCidrs:[] trustedProxies:[] behindCloudflare:boolean acmeEmail acmeServer dnsProvider dnsEnvironment:{} dnsVersion keyVersion sharedAddress requestLog:boolean requestLogDays:number requestLogMiB:number",
   ScalingGroupProps: "agentType minCount:number maxCount:number agentResources:MachineSize spot:boolean subnetIds:[] rootDiskGiB:number",

@@ -3,6 +3,7 @@ import { LOG_FOLDER, parseLine } from "../../../lib/contracts/request-log";
 import { keepRequestLog } from "../../../machines/agent/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
 import { openRouter } from "../../../machines/agent/routes/router";
+import { clientOf } from "../../../simulation/rehearsal/router/traffic";
 import { PrivateNetwork } from "./private-network";
 import { becomes } from "./router-machine";
 import { RunningRouter } from "./running-router";
@@ -15,7 +16,8 @@ const [SIX_TO_FOUR, FALSE_PROXY] = ["2002:7f00:701::1", "2002:7f00:901::1"];
 const SETTINGS = {
   // The last two are values from Terraform.
   ipv6Cidrs: ["2001:db8::/32", "2002::/16", "127.0.0.0/8", "no: network"],
-  trustedProxies: [`${PROXY}/128`, "127.0.9.0/24"],
+  trustedProxies: [`${PROXY}/128`, "127.0.9.0/24", "198.51.100.0/24"],
+  edgeProxies: ["127.0.10.0/24", "203.0.113.0/24"],
 };
 
 let network: PrivateNetwork;
@@ -118,6 +120,36 @@ describe("visitors over IPv6", () => {
       () => logged(seen["x-request-id"]),
       expect.objectContaining({ client, host: "[2001:db8::1]" }),
     );
+  });
+});
+
+describe("the client behind proxies", () => {
+  const [OWN, EDGE] = ["127.0.9.1", "127.0.10.1"];
+
+  it.each([
+    [OWN, ["192.0.2.5, 198.51.100.7"], "192.0.2.5"],
+    [OWN, ["[2001:db8::5]:51000"], "2001:db8::5"],
+    [OWN, ["192.0.2.66, 192.0.2.5:443,198.51.100.7:80 , [2001:DB8:9::1]"], "192.0.2.5"],
+    [OWN, ["192.0.2.66", "192.0.2.5", "::ffff:198.51.100.7"], "192.0.2.5"],
+    [OWN, ["[::FFFF:192.0.2.5]:1, ::ffff:c633:6407"], "192.0.2.5"],
+    [OWN, ["198.51.100.8, 198.51.100.7"], "198.51.100.8"],
+    [OWN, [`192.0.2.66, ${FALSE_PROXY}`], FALSE_PROXY],
+    // The visitor has sent the beginning.
+    [OWN, ['192.0.2.66 ", 192.0.2.5, 198.51.100.7'], "192.0.2.5"],
+    [OWN, [`${"192.0.2.66, ".repeat(50)}192.0.2.5`], "192.0.2.5"],
+    [OWN, ["192.0.2.66, unknown, 198.51.100.7"], "198.51.100.7"],
+    [OWN, ["192.0.2.66, , 198.51.100.7"], "198.51.100.7"],
+    ["127.0.7.1", ["192.0.2.66, 198.51.100.7"], "127.0.7.1"],
+    // A visitor may be in the networks of Cloudflare or the VPC.
+    [EDGE, ["192.0.2.66, 203.0.113.5"], "203.0.113.5"],
+    [EDGE, ["192.0.2.5, 198.51.100.7"], "192.0.2.5"],
+    [OWN, ["192.0.2.5, 203.0.113.7"], "192.0.2.5"],
+    [OWN, ["192.0.2.66, 203.0.113.5, 203.0.113.7"], "203.0.113.5"],
+  ])("from %s with X-Forwarded-For %j is %s, also in a rehearsal", async (from, lines, client) => {
+    const { seen } = await router.ask("http://a.lan/", { from, headers: { "x-forwarded-for": lines } });
+
+    expect(seen?.["x-real-ip"]).toBe(client);
+    expect(clientOf(from, lines.join(", "), SETTINGS)).toBe(client);
   });
 });
 

@@ -27,7 +27,7 @@ import { RouterMachine } from "./router-machine";
 export interface Asking {
   readonly from?: string;
   readonly method?: string;
-  readonly headers?: Record<string, string>;
+  readonly headers?: Record<string, string | string[]>;
   readonly body?: Buffer;
   readonly socket?: Socket;
 }

@@ -148,7 +148,10 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
       const path = route.path?.startsWith(HIDDEN) ? ` (route ${index + 1})` : route.path;
       const title = `${route.host ?? "*"}${path ?? ""}`;
       const limits = route.rateLimits
-        ?.map((one) => `${one.requests} in ${one.periodSec} s${one.path ? ` at ${one.path}` : ""}`)
+        ?.map(
+          (one) =>
+            `${one.requests}${one.methods ? ` ${one.methods.join("/")}` : ""} in ${one.periodSec} s${one.path ? ` at ${one.path}` : ""}`,
+        )
         .join(" and ");
       return [
         member(title),

@@ -15,7 +15,8 @@ export interface RouterOptions {
    */
   readonly routeCidrs?: string[];
   /**
-   * Networks of your own proxies, at most 1000. For their requests, the client's address is the last one in `X-Forwarded-For`.
+   * Networks of your own proxies, at most 1000. The client is the last address in `X-Forwarded-For` that is not in them, behind
+   * at most 8 proxies. A visitor in these networks can claim any address, so keep them small.
    *
    * @default - none; with a `LoadBalancer`, the networks of the VPC
    */

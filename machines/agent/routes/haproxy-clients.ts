@@ -1,9 +1,13 @@
 /** The lines of HAProxy's configuration that find a request's client, and compare it with networks. */
 import { bitsOf, networkText } from "../../../lib/contracts/networks";
+import { MOST_PROXIES } from "../../../lib/contracts/router";
 import type { RouterSettings } from "../../runtime/router/routes";
 
 /** The settings that say who may connect, and whose word counts. */
-export type ClientSettings = Pick<RouterSettings, "trustedProxies" | "routeCidrs" | "ipv6Cidrs">;
+export type ClientSettings = Pick<
+  RouterSettings,
+  "trustedProxies" | "edgeProxies" | "routeCidrs" | "ipv6Cidrs"
+>;
 
 /** A line has at most 64 words. */
 const VALUES_PER_LINE = 50;
@@ -44,15 +48,34 @@ export function strangers({ routeCidrs, ipv6Cidrs = [] }: ClientSettings): strin
   return [...networks("admitted", "src", admitted), "  use_backend none unless admitted"];
 }
 
-export function proxies({ trustedProxies = [] }: ClientSettings): string[] {
-  if (trustedProxies.length === 0) return [DROP_CLAIMS];
+/** For the frontend, once `txn.client` is the peer. */
+export function proxies({ trustedProxies = [], edgeProxies = [] }: ClientSettings): string[] {
+  if (trustedProxies.length + edgeProxies.length === 0) return [DROP_CLAIMS];
   return [
-    ...networks("proxy", "src", trustedProxies),
+    ...networks("own_proxy", "var(txn.client)", trustedProxies),
+    ...networks("edge_proxy", "var(txn.client)", edgeProxies),
+    "  http-request set-var(txn.hop0) src if own_proxy || edge_proxy",
+    "  acl proxy var(txn.hop0) -m found",
     `${DROP_CLAIMS} unless proxy`,
-    // All IPv4 addresses in the form of IPv6 are in one /64, and so would share a limit.
-    "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1),regsub(^::ffff:,),ipmask(32,128) if proxy",
     "  http-request set-var(txn.scheme) str(https) if proxy { req.hdr(x-forwarded-proto) -i https }",
+    // HAProxy does not split within quotes, so a visitor's quote would swallow the addresses that proxies have appended.
+    String.raw`  http-request replace-header X-Forwarded-For '^.*(?:"|,(?=(?:[^,]*,){${MOST_PROXIES}}))(.*)' '?\1' if proxy`,
+    String.raw`  http-request replace-value X-Forwarded-For '^\[([^]]*)]' '\1' if proxy`,
+    ...Array.from({ length: trustedProxies.length > 0 ? MOST_PROXIES : 1 }, (_, at) =>
+      hop(at + 1, edgeProxies.length > 0),
+    ).flat(),
   ];
+}
+
+/** If the client so far is a proxy, takes the address before it in `X-Forwarded-For`. Anything but an address ends the search. */
+function hop(number: number, hasEdge: boolean): string[] {
+  // All IPv4 addresses in the form of IPv6 are in one /64, and so would share a limit.
+  const address = `req.hdr_ip(x-forwarded-for,-${number}),regsub(^::ffff:,)`;
+  const take = `  http-request set-var(txn.client) ${address},set-var(txn.hop${number})`;
+  const isSet = (name: string) => `{ var(txn.${name}) -m found }`;
+  const isNext = isSet(`hop${number - 1}`);
+  const overEdge = `${take},set-var(txn.edge) if ${isNext} !${isSet(`hop${number}`)} !${isSet("edge")} edge_proxy`;
+  return [`${take} if ${isNext} own_proxy`, ...(hasEdge ? [overEdge] : [])];
 }
 
 /** For the backend of a route with `cidrs`. */

@@ -4,6 +4,7 @@
  * The synth has checked all values. Free text must be `quoted`.
  */
 import { environmentHosts } from "../../../lib/contracts/host-names";
+import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../../lib/contracts/guarded-paths";
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { acl, type ClientSettings, networkCheck, proxies, strangers } from "./haproxy-clients";
@@ -75,7 +76,10 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...routes.flatMap(userList),
     ...routes.flatMap(limitTables),
     frontend(around),
-    ...logging(around.requestLog !== false, Boolean(around.trustedProxies?.length)),
+    ...logging(
+      around.requestLog !== false,
+      Boolean(around.trustedProxies?.length || around.edgeProxies?.length),
+    ),
     ...proxies(around),
     DENY_ODD_HOSTS,
     FORWARDED,
@@ -174,18 +178,23 @@ function challenges(routes: readonly Route[], thumbprint: string): string[] {
   ];
 }
 
-/** An application would read /public/../admin as /admin, and so would get a request that the router has not guarded. */
+/** An application would read /public/../admin or /;a/admin as /admin, and so would get a request that the router has not guarded. */
 function ambiguousPaths(routes: readonly Route[]): string[] {
   const tests = [
-    "{ var(txn.path) -m reg '(/[.][.]?(/|;|$)|\\\\|;.*/)' }",
+    `{ var(txn.path) -m reg '${DOT_SEGMENT}' }`,
     "!{ path,url_dec -m found }",
     "{ path -m sub %00 '#' }",
   ];
   const hasPath = (route: Route) => route.path !== "" || route.rateLimits?.some(({ path }) => path);
   const divided = new Set(routes.filter(hasPath).map(({ host }) => host));
-  return unique(routes.filter((route) => isGuarded(route) && divided.has(route.host)).map(hostTest)).map(
-    (host) => `  http-request deny deny_status 400 if ${tests.map((test) => host + test).join(" || ")}`,
+  const guarded = routes.filter((route) => isGuarded(route) && divided.has(route.host));
+  const disguises = guarded.flatMap((route) =>
+    disguisePatterns(route).map((pattern) => `${hostTest(route)}{ var(txn.path) -i -m reg '${pattern}' }`),
   );
+  return [
+    ...unique(guarded.map(hostTest)).map((host) => tests.map((test) => host + test).join(" || ")),
+    ...disguises,
+  ].map((test) => `  http-request deny deny_status 400 if ${test}`);
 }
 
 /** An environment's own routes come earlier. Without them, its visitors must not reach production. */
@@ -210,15 +219,9 @@ function requestTest(route: Route): string {
 
 function pathTests(route: Route): string[] {
   const { path, pathMatch = "names" } = route;
-  // Many applications ignore the case of a path, a final slash, and what follows a semicolon.
-  const tests = isGuarded(route)
-    ? {
-        names: [`-i -m str ${path}`, `-i -m beg ${path}/ ${path};`],
-        prefix: [`-i -m beg ${path}`],
-        exact: [`-i -m str ${path} ${path}/`, `-i -m beg ${path};`],
-      }
-    : { names: [`-m str ${path}`, `-m beg ${path}/`], prefix: [`-m beg ${path}`], exact: [`-m str ${path}`] };
-  return tests[pathMatch];
+  if (isGuarded(route)) return [`-i -m reg '${routePattern(route)}'`];
+  const [whole, below] = [`-m str ${path}`, `-m beg ${path}/`];
+  return { names: [whole, below], prefix: [`-m beg ${path}`], exact: [whole] }[pathMatch];
 }
 
 function* guards(route: Route, index: number, isCertified: boolean): Iterable<string> {
@@ -240,10 +243,6 @@ function* answers({ page, redirectTo, copies, port, task }: Route): Iterable<str
     yield `  http-error status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store string ${quoted(page)}`;
   if (redirectTo !== undefined) yield `  http-request redirect prefix ${redirectTo} code 308`;
   else yield* [`  server-template copy ${2 * copies + 2} 0.0.0.0:${port} disabled ${CHECKS}`, direct(task)];
-}
-
-function isGuarded({ cidrs, login, rateLimits }: Route): boolean {
-  return (cidrs ?? login ?? rateLimits) !== undefined;
 }
 
 function unique(texts: readonly string[]): string[] {

@@ -1,6 +1,7 @@
 /** The lines of HAProxy's configuration that log requests, limit them, and refuse them for a block or for maintenance. */
+import { limitPattern } from "../../../lib/contracts/guarded-paths";
 import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
-import { routeKey } from "../../../lib/contracts/router";
+import { METHOD_HEADERS, NOT_IN_PREFLIGHTS, PREFLIGHT_FACTOR, routeKey } from "../../../lib/contracts/router";
 import {
   MAINTENANCE_HEADER,
   MAINTENANCE_PAGE,
@@ -57,22 +58,46 @@ const tableOf = (index: number, number: number): string => `limit${index}-${numb
 export function limitTables({ rateLimits = [] }: Route, index: number): string[] {
   return rateLimits.map(
     ({ periodSec }, number) =>
-      `\nbackend ${tableOf(index, number)}\n  stick-table type ipv6 size ${MOST_CLIENTS} expire ${periodSec}s store gpc0,gpc0_rate(${periodSec}s)`,
+      `\nbackend ${tableOf(index, number)}\n  stick-table type ipv6 size ${MOST_CLIENTS} expire ${periodSec}s store gpc0,gpc0_rate(${periodSec}s),gpc1,gpc1_rate(${periodSec}s)`,
   );
 }
 
-/** Only requests that pass all limits count, so a client that waits for `Retry-After` gets through. */
+const hasHeader = (name: string): string => `{ req.fhdr(${name}) -m found }`;
+
+const LOOKS_LIKE_PREFLIGHT = `METH_OPTIONS ${hasHeader("origin")} ${hasHeader("access-control-request-method")}`;
+
+/** Over HTTP/2, a body need not be announced. */
+const FIND_PREFLIGHT = `  http-request wait-for-body time 5s at-least 1 if ${LOOKS_LIKE_PREFLIGHT}
+  http-request set-var(txn.preflight) bool(1) if ${LOOKS_LIKE_PREFLIGHT} { req.body_size eq 0 } ${NOT_IN_PREFLIGHTS.map((name) => `!${hasHeader(name)}`).join(" ")}
+  acl preflight var(txn.preflight) -m found`;
+
+/**
+ * Only requests that pass all limits count, so a client that waits for `Retry-After` gets through. Preflights have a counter of their own,
+ * because an application that ignores the method would serve them like any request.
+ */
 export function* limits({ rateLimits = [] }: Route, index: number): Iterable<string> {
-  for (const [number, { path, requests, periodSec }] of rateLimits.entries()) {
-    // Applications take /LOGIN, /login/, /login;a and /login.json for /login.
-    const test = path
-      ? ` if { var(txn.path) -i -m reg '^${path.replaceAll(".", "[.]")}([^a-z0-9_-]|$)' }`
-      : "";
-    yield `  http-request track-sc${number} ${COUNTED_CLIENT} table ${tableOf(index, number)}${test}`;
+  if (rateLimits.length > 0) yield FIND_PREFLIGHT;
+  const counts: string[] = [];
+  for (const [number, { path, methods, requests, periodSec }] of rateLimits.entries()) {
+    const tests = [
+      ...(path ? [`{ var(txn.path) -i -m reg '${limitPattern(path)}' }`] : []),
+      ...(methods ? [`methods${number}`] : []),
+    ];
+    if (methods) {
+      yield `  acl methods${number} method,upper -m str ${methods.join(" ")}`;
+      for (const name of METHOD_HEADERS) yield `  acl methods${number} req.fhdr(${name}) -m found`;
+    }
+    yield `  http-request track-sc${number} ${COUNTED_CLIENT} table ${tableOf(index, number)} if ${tests.join(" ") || "TRUE"}`;
     const answer = `429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec}`;
-    yield* refusal(answer, `{ sc_gpc0_rate(${number}) ge ${requests} }`);
+    const counters = methods?.includes("OPTIONS")
+      ? { TRUE: requests }
+      : { "!preflight": requests, preflight: requests * PREFLIGHT_FACTOR };
+    for (const [counter, [test, most]] of Object.entries(counters).entries()) {
+      yield* refusal(answer, `${test} { sc_gpc${counter}_rate(${number}) ge ${most} }`);
+      counts.push(`  http-request sc-inc-gpc${counter}(${number}) if ${test}`);
+    }
   }
-  for (const number of rateLimits.keys()) yield `  http-request sc-inc-gpc0(${number})`;
+  yield* counts;
 }
 
 /** An application that orders its own certificate still gets the challenges. */

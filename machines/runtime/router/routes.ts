@@ -11,6 +11,8 @@ export interface RouterSettings {
   readonly trustedProxies?: readonly string[];
   /** On masters: whether the user has named proxies, which may be in front of published ports too. */
   readonly isBehindProxy?: boolean;
+  /** The networks of Cloudflare or a load balancer. Visitors may be in them too, so only one address of a request counts as such a proxy. */
+  readonly edgeProxies?: readonly string[];
   /** The only networks that get routes. By default, the firewall decides. */
   readonly routeCidrs?: readonly string[];
   /** The only IPv6 networks that get routes. Without one, the router listens only on IPv4. Values from Terraform may turn out to be IPv4. */

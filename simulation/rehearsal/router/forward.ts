@@ -22,10 +22,11 @@ export function forward(
   response: http.ServerResponse,
   socket: Socket,
   route: Route,
+  client: string,
 ): Promise<boolean> {
   const { method, url = "/" } = request;
   const sent = withHeaders(
-    { ...headersFor(request, route), [REQUEST_ID]: response.getHeader(REQUEST_ID) },
+    { ...headersFor(request, route, client), [REQUEST_ID]: response.getHeader(REQUEST_ID) },
     route.requestHeaders,
   );
   if (
@@ -67,17 +68,21 @@ export function forward(
 }
 
 /** Whether a request has a body, which can be sent only once. */
-export function hasBody({ headers }: http.IncomingMessage): boolean {
+export function hasBody({ headers }: Pick<http.IncomingMessage, "headers">): boolean {
   return Number(headers["content-length"] ?? 0) > 0 || "transfer-encoding" in headers;
 }
 
-function headersFor({ headers, socket, url }: http.IncomingMessage, route: Route): http.OutgoingHttpHeaders {
+function headersFor(
+  { headers, url }: http.IncomingMessage,
+  route: Route,
+  client: string,
+): http.OutgoingHttpHeaders {
   const own = Object.fromEntries(Object.entries(headers).filter(([name]) => !DROPPED.test(name)));
   return {
     ...own,
     connection: headers.upgrade === undefined ? "close" : "upgrade",
-    "x-forwarded-for": socket.remoteAddress ?? "",
-    "x-real-ip": socket.remoteAddress ?? "",
+    "x-forwarded-for": client,
+    "x-real-ip": client,
     "x-forwarded-host": headers.host ?? "",
     "x-forwarded-proto": "http",
     "x-forwarded-port": "80",

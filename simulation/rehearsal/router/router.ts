@@ -22,13 +22,15 @@ import {
   MAINTENANCE_PAGE,
   MAINTENANCE_RETRY_SEC,
 } from "../../../lib/contracts/traffic-rules";
-import { Limits, LogSender, type Passage, verdictOn } from "./traffic";
+import { clientOf, Limits, LogSender, type Passage, type Proxies, verdictOn } from "./traffic";
 
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
 
 /** Folder in which `agent routes` keeps the files of HAProxy. */
 const RUN = "run/mesos-router";
+
+const SETTINGS = "etc/cdktf-mesos/router";
 
 const OWN_PATH = /^\/\.well-known\/cdktf-mesos\/(health|state)(?:\?|$)/;
 
@@ -51,6 +53,7 @@ interface Configuration {
   readonly id: string;
   readonly routes: readonly Route[];
   readonly limits: Limits;
+  readonly proxies: Proxies;
   /** Numbers of answers, by "INDEX_OF_ROUTE CLASS_OF_STATUS". */
   readonly answers: Map<string, number>;
   /** Response times of the last requests and the longest of all, in milliseconds. */
@@ -129,14 +132,15 @@ export class Router {
       id,
       routes: parseRoutes(this.read("private/applied") ?? ""),
       limits: new Limits(),
+      proxies: JSON.parse(this.read("settings.json", SETTINGS) ?? "{}") as Proxies,
       answers: new Map(),
       times: new Map(),
     };
   }
 
-  private read(file: string): string | undefined {
+  private read(file: string, folder = RUN): string | undefined {
     try {
-      return fs.readFileSync(path.join(this.machine.root, RUN, file), "utf8");
+      return fs.readFileSync(path.join(this.machine.root, folder, file), "utf8");
     } catch {
       return undefined;
     }
@@ -151,7 +155,12 @@ export class Router {
     if (own !== undefined) return this.answerItself(own, id, response);
     const host = meantHost(routes, headers.host ?? "");
     const route = findRoute(routes, host, url);
-    const passage = { id: randomUUID(), backend: route ? `${route.task}:0:0` : "none", server: "-" };
+    const client = clientOf(
+      request.socket.remoteAddress ?? "",
+      String(headers["x-forwarded-for"] ?? ""),
+      configuration.proxies,
+    );
+    const passage = { id: randomUUID(), client, backend: route ? `${route.task}:0:0` : "none", server: "-" };
     response.setHeader(REQUEST_ID_HEADER, passage.id);
     if (route?.requestLog !== false) this.log?.watch(request, response, passage);
     if (isAmbiguous(routes, host, url) || (route && leavesPath(route, url)))
@@ -162,7 +171,7 @@ export class Router {
       const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
       answers.set(key, (answers.get(key) ?? 0) + 1);
     });
-    if (this.refuses(route, configuration.limits, request, response)) return;
+    if (this.refuses(route, configuration.limits, client, request, response)) return;
     const redirect = redirectOf(route, headers.host ?? "", url);
     if (redirect !== undefined) response.writeHead(redirect[0], { Location: redirect[1] }).end();
     else this.pass(route, routes, request, response, passage).catch(() => response.destroy());
@@ -172,18 +181,17 @@ export class Router {
   private refuses(
     route: Route,
     limits: Limits,
+    client: string,
     request: http.IncomingMessage,
     response: http.ServerResponse,
   ): boolean {
-    const { url = "/", headers, socket } = request;
-    const client = socket.remoteAddress ?? "";
     const key = routeKey({ host: route.host ?? undefined, path: route.path });
     const verdict = verdictOn(client, route.task, key, this.read("copies") ?? "");
-    const retrySec = verdict === "block" ? undefined : limits.refusal(route, client, url);
+    const retrySec = verdict === "block" ? undefined : limits.refusal(route, client, request);
     if (verdict === "block") plain(response, 403, "Your address is blocked.");
     else if (retrySec !== undefined)
       plain(response.setHeader("Retry-After", retrySec), 429, "Too many requests.");
-    else if (!isLoggedIn(route, headers.authorization))
+    else if (!isLoggedIn(route, request.headers.authorization))
       response.writeHead(401, { "WWW-Authenticate": `Basic realm="${key}"` }).end();
     else if (verdict === "maintenance" && route.redirectTo === undefined)
       response.writeHead(503, MAINTENANCE_HEADERS).end(route.page ?? MAINTENANCE_PAGE);
@@ -217,7 +225,7 @@ export class Router {
       const socket = this.dial(...target);
       passage.server = target[0];
       const start = performance.now();
-      if (socket !== undefined && (await forward(request, response, socket, route)))
+      if (socket !== undefined && (await forward(request, response, socket, route, passage.client)))
         return this.recordTime(route, performance.now() - start);
       if (hasBody(request) || response.destroyed) break;
     }

@@ -1,5 +1,6 @@
 import { attempt } from "../../../lib/contracts/attempt";
 import { environmentHosts } from "../../../lib/contracts/host-names";
+import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../../lib/contracts/guarded-paths";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
@@ -48,10 +49,19 @@ export function findRoute(routes: readonly Route[], header: string, url: string)
 export function isAmbiguous(routes: readonly Route[], header: string, url: string): boolean {
   const own = routesOfHost(routes, header);
   const hasPath = ({ path, rateLimits }: Route) => path !== "" || rateLimits?.some((limit) => limit.path);
-  return (
-    /\/\.\.?(?:[/;]|$)|\\|;.*\//.test(decodedPath(url)) &&
-    own.some((route) => isGuarded(route) && own.some((one) => one.host === route.host && hasPath(one)))
+  const guarded = own.filter(
+    (route) => isGuarded(route) && own.some((one) => one.host === route.host && hasPath(one)),
   );
+  if (guarded.length === 0) return false;
+  if (/^[^?]*(?:%(?![\da-f]{2})|%00|#)/i.test(url)) return true;
+  return [DOT_SEGMENT, ...guarded.flatMap(disguisePatterns)].some((pattern) =>
+    matches(pattern, decodedPath(url)),
+  );
+}
+
+/** For the patterns of `guarded-paths.ts`. */
+export function matches(pattern: string, path: string): boolean {
+  return new RegExp(pattern, "i").test(path);
 }
 
 /** The path of a URL, as routes and limits see it. */
@@ -71,18 +81,12 @@ function routesOfHost(routes: readonly Route[], header: string): Route[] {
   return end < 0 ? own : own.slice(0, end);
 }
 
-function isGuarded({ cidrs, login, rateLimits }: Route): boolean {
-  return (cidrs ?? login ?? rateLimits) !== undefined;
-}
-
-/** A guarded route ignores the case of a path, a final slash, and what follows a semicolon. */
-function takes(route: Route, decoded: string): boolean {
-  const isLenient = isGuarded(route);
-  const [path, asked] = isLenient
-    ? [route.path.toLowerCase(), decoded.toLowerCase().replace(/;.*/, "")]
-    : [route.path, decoded];
-  if (route.pathMatch === "exact") return asked === path || (isLenient && asked === `${path}/`);
-  return asked === path || asked.startsWith(route.pathMatch === "prefix" ? path : `${path}/`);
+function takes(route: Route, asked: string): boolean {
+  const { path, pathMatch } = route;
+  if (isGuarded(route)) return matches(routePattern(route), asked);
+  return (
+    asked === path || (pathMatch !== "exact" && asked.startsWith(pathMatch === "prefix" ? path : `${path}/`))
+  );
 }
 
 /**

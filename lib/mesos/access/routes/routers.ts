@@ -304,15 +304,11 @@ export class Routers extends Construct {
       };
     const ipv6Cidrs = mayBeIpv6(options.cidrs);
     const cloudflare = [...CLOUDFLARE_NETWORKS, ...(ipv6Cidrs ? CLOUDFLARE_IPV6_NETWORKS : [])];
-    const trustedProxies = [
-      ...(options.trustedProxies ?? []),
-      ...(options.behindCloudflare ? cloudflare : []),
-      ...(proxies ?? []),
-    ];
     const { all } = this.published;
     return {
       ...common,
-      trustedProxies,
+      trustedProxies: options.trustedProxies ?? [],
+      edgeProxies: options.behindCloudflare ? cloudflare : proxies,
       ipv6Cidrs,
       defaultCidrs: options.routeCidrs,
       requestLog: options.requestLog,

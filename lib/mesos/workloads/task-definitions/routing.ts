@@ -43,10 +43,11 @@ export function routingOf(spec: TaskSettings, environments?: readonly string[]):
 
 function limitsOf({ rateLimits = [] }: TaskRoute): RouteSpec["rateLimits"] {
   if (rateLimits.length === 0) return undefined;
-  return rateLimits.map(({ requests, periodSec = 60, path }) => ({
+  return rateLimits.map(({ requests, periodSec = 60, path, methods }) => ({
     requests,
     periodSec,
     path: pathOf({ path }) || undefined,
+    methods: methods && [...new Set(methods.flatMap((one) => (one === "GET" ? [one, "HEAD"] : one)))],
   }));
 }
 

@@ -21,10 +21,12 @@ import {
   shown,
   validateCount,
   validateForm,
+  validateKnownList,
   validateWholeNumber,
 } from "../../../private/value-checks";
 
 const MOST_ROUTES = 100;
+const MOST_METHODS = 20;
 
 /** HAProxy has three counters for a request. */
 export const MOST_LIMITS = 3;
@@ -131,9 +133,10 @@ function validateLimits(scope: Construct, route: TaskRoute): void {
   validateCount(scope, "routes.rateLimits", rateLimits, MOST_LIMITS, {
     fix: "give a path a route of its own",
   });
-  for (const { requests, periodSec, path } of rateLimits) {
+  for (const { requests, periodSec, path, methods } of rateLimits) {
     validateNumber("rateLimits.requests", requests, LIMIT_RANGES.requests, true);
     validateNumber("rateLimits.periodSec", periodSec, LIMIT_RANGES.periodSec);
+    validateMethods(scope, methods);
     validateKnownText(scope, "routes.rateLimits.path", path);
     validateForm(scope, "routes.rateLimits.path", path, TEXTS.path.form, TEXTS.path.rule);
     const own = route.pathMatch === PathMatch.PREFIX ? pathOf(route) : `${pathOf({ path: route.path })}/`;
@@ -145,6 +148,20 @@ function validateLimits(scope: Construct, route: TaskRoute): void {
         path,
         "give the whole path",
       );
+  }
+}
+
+function validateMethods(scope: Construct, methods: string[] | undefined): void {
+  const property = "routes.rateLimits.methods";
+  validateKind(scope, property, methods, { kind: "texts" });
+  if (methods === undefined) return;
+  validateKnownList(scope, property, methods);
+  validateCount(scope, property, methods, MOST_METHODS);
+  if (methods.length === 0)
+    throw invalid(scope, property, "hold a method", methods, "leave it out to count all");
+  for (const method of methods) {
+    validateKnownText(scope, property, method);
+    validateForm(scope, property, method, /^[A-Z][A-Z-]{0,19}$/, 'methods in capitals, like "POST"');
   }
 }
 

@@ -34,6 +34,8 @@ export interface RouteRedirect {
  *
  * A router remembers 100,000 clients for each limit. It estimates a sliding window, so a client may briefly exceed its number. Wrong
  * passwords count, and requests that a limit refuses do not.
+ *
+ * CORS preflights do not count, but a client may send only ten times as many of them. One with a body or credentials counts as a request.
  */
 export interface RouteRateLimit {
   /** Number of requests that a client may send in each period, from 1 to 1,000,000. It may send all at once. */
@@ -50,6 +52,14 @@ export interface RouteRateLimit {
    * @default - all requests of the route
    */
   readonly path?: string;
+  /**
+   * Methods that count, like `["POST"]`, at most 20. `GET` includes `HEAD`, and `OPTIONS` includes CORS preflights.
+   *
+   * A request with a header like `X-HTTP-Method-Override` always counts. If your application reads the method from a form's field, add `POST`.
+   *
+   * @default - all
+   */
+  readonly methods?: string[];
 }
 
 /** A host name and a path at which the routers of the cluster pass HTTP and HTTPS requests on to a task. */
