@@ -1,8 +1,18 @@
 /** Each key that tightens a service is enforced or refused. */
+import { TerraformStack } from "cdktf";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
-import { type ComposeApplicationProps, type MesosCluster, Protection } from "../../lib";
+import {
+  ComposeApplication,
+  type ComposeApplicationProps,
+  HostCluster,
+  MesosCluster,
+  Protection,
+} from "../../lib";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { testStack } from "../support/stacks";
 import { declare, inspect, web } from "./application";
+import { withKnownImages } from "./known-images";
+import { writeProject } from "./projects";
 
 const INTERNAL = `
 services:
@@ -54,12 +64,16 @@ it.each<[string, keyof ContainerSpec, unknown]>([
   ["cpus: 0\ncpu_quota: -1", "cpuLimit", undefined],
   ["pids_limit: 100", "processLimit", 100],
   ["deploy: { resources: { limits: { pids: 50 } } }", "processLimit", 50],
+  ["logging: { driver: none }", "dropsOutput", true],
+  ["logging: { driver: json-file, options: { max-size: 10m } }", "dropsOutput", undefined],
   ["pids_limit: -1", "processLimit", undefined],
   ["tmpfs: '/tmp:noexec,ro'", "mounts", [{ ...TMPFS, flags: ["noexec", "ro"] }]],
   ["volumes: [{ type: tmpfs, target: /tmp, read_only: true }]", "mounts", [{ ...TMPFS, flags: ["ro"] }]],
 ])("%j sets %s to %j", (keys, name, value) => {
   expect(declare(web(keys)).spec("web").container[name]).toEqual(value);
 });
+
+const placed = (constraints: string) => `deploy: { placement: { constraints: [${constraints}] } }`;
 
 const networkWith = (option: string) =>
   `networks: { default: { driver_opts: { com.docker.network.bridge.${option} } } }`;
@@ -73,6 +87,16 @@ it.each([
   ["storage_opt", "storage_opt: { size: 1G }"],
   ["blkio_config", "blkio_config: { device_write_bps: [{ path: /dev/sda, rate: 1mb }] }"],
   ["ipc", "ipc: none"],
+  ["dns", "dns: [0.0.0.0]"],
+  ["logging.options", "logging: { driver: syslog, options: { cache-disabled: 'true' } }"],
+  ["deploy.placement.constraints", placed("node.labels.zone == private")],
+  ["deploy.placement.constraints", placed("node.hostname != edge")],
+  ["deploy.placement.constraints", placed("node.platform.arch == aarch64")],
+  ["deploy.placement.constraints", placed("node.platform.os")],
+  [
+    "deploy.placement.max_replicas_per_node",
+    "deploy: { replicas: 3, placement: { max_replicas_per_node: 2 } }",
+  ],
   ["userns_mode", "userns_mode: auto"],
   ["sysctls", "sysctls: [net.ipv4.ip_unprivileged_port_start=1024]"],
   ["sysctls", "sysctls: { net.ipv4.conf.all.rp_filter: 1 }"],
@@ -93,6 +117,10 @@ it.each([
   ["sysctls: [net.core.somaxconn=1024, net.ipv4.ip_unprivileged_port_start=0]"],
   ["blkio_config: { weight: 300 }\ncpu_shares: 512\nipc: private\nuserns_mode: host\ncpuset: ''"],
   ["", networkWith("enable_icc: 'true'")],
+  [placed("node.platform.os==Linux, node.platform.arch != arm64, node.platform.arch == x86_64")],
+  [
+    "deploy: { replicas: 2, placement: { max_replicas_per_node: 2, preferences: [{ spread: node.labels.zone }] } }",
+  ],
 ])("%j %s tightens nothing, and is accepted", (keys, rest = "") => {
   expect(inspect(web(keys, rest)).findings.refused).toEqual([]);
 });
@@ -103,4 +131,44 @@ it("a service whose seccomp profile is ignored gets the default filter", () => {
   const { environment } = declare(web("security_opt: [seccomp=strict.json]"), {}, { services }).spec("web");
 
   expect(environment).toEqual(declare(web("")).spec("web").environment);
+});
+
+describe("deploy.placement", () => {
+  it("spreads a service with one replica for each node, and gives way to the properties", () => {
+    const file = web("deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } }");
+    const services = { web: { agentGroup: "Private" } };
+
+    expect(declare(file).spec("web").spread).toBe(true);
+    expect(
+      inspect(web(placed("node.labels.zone == private")), {}, { services }).findings.refused.join(),
+    ).not.toContain("placement");
+  });
+
+  it.each([
+    ["node.role == manager", [1], true],
+    ["node.role != worker", [1, 2], false],
+    ["node.role == manager", [2], false],
+    ["node.role == worker", [2, 3], true],
+    ["node.role != manager", [1, 2], false],
+  ])("with %s, the master 1 and the agents %j is accepted: %s", (constraint, agents, isAccepted) => {
+    for (const isOfOtherStack of [false, true]) {
+      const home = testStack();
+      const machines = new HostCluster(home, "Mesos", {
+        clusterName: "blog",
+        masters: [{ host: "192.0.2.1" }],
+        agents: agents.map((number) => ({ host: `192.0.2.${number}` })),
+        ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
+      });
+      const stack = isOfOtherStack ? new TerraformStack(home.node.root, "other") : home;
+      const cluster = isOfOtherStack ? MesosCluster.fromCluster(stack, "Mesos", machines) : machines;
+      const files = [writeProject({ "compose.yaml": web(placed(constraint)) })];
+      const { node } = withKnownImages(() => new ComposeApplication(stack, "Blog", { cluster, files }));
+
+      expect(node.validate()).toEqual(
+        isAccepted
+          ? []
+          : [expect.stringMatching(/^web: deploy.placement.constraints: node.role .*ignoreKeys/)],
+      );
+    }
+  });
 });

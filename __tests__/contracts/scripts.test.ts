@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { SEAL } from "../../lib/contracts/backup-format";
 import { TABLE_NAME } from "../../machines/agent/addresses/rules";
 import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
-import { NODE_JS_FOLDER } from "../../lib/contracts/file-paths";
+import { NODE_JS_FOLDER, UNWALLED_FILE } from "../../lib/contracts/file-paths";
 import { FORMAT } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, STATE_PATH } from "../../lib/contracts/router";
@@ -32,6 +32,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/artifacts.sh", `folder=${NODE_JS_FOLDER} `],
     ["lib/machine/rootfs/host/opt/cdktf-mesos/bin/remove-node", `rm -r ${NODE_JS_FOLDER};`],
+    [`${AGENT}/bin/prepare-agent`, `UNWALLED=${UNWALLED_FILE}\n`],
     ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],

@@ -21,7 +21,7 @@ const textOf = (declare: (stack: TerraformStack) => unknown): string => JSON.str
 
 test("a task has the maximum as its replicas, and its policy is no part of its version", () => {
   const [scaled, fixed] = [{}, { autoscaling: undefined, replicas: 3 }].map(
-    (props) => Launcher.of(web(testStack(), props)).specs.map(serviceSpec)[0],
+    (props) => Launcher.of(web(testStack(), props)).specs.map((task) => serviceSpec(task))[0],
   );
 
   expect(scaled).toEqual({

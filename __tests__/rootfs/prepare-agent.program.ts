@@ -1,4 +1,4 @@
-import { readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { totalmem } from "node:os";
 
 import { NodeSandbox } from "./node-sandbox";
@@ -143,13 +143,18 @@ describe("prepare-agent", () => {
     expect(sandbox.calls("iptables").slice(4)).toEqual(rules.map((rule) => [...table, "--check", ...rule]));
   });
 
-  it("starts an agent whose kernel cannot identify tasks on the machine's network", async () => {
+  it("starts an agent whose kernel cannot identify tasks on the machine's network, and marks that network until it can", async () => {
     sandbox.command("iptables", "[[ $* == *--insert* && $* != *cgroup* ]]");
 
     const { code, stderr } = await prepare();
 
     expect(code).toBe(0);
-    expect(stderr).toContain("tasks on this machine's own network can reach the metadata service");
+    expect(stderr).toContain("tasks with hostPorts will not start here");
+    expect(sandbox.read("run/cdktf-mesos-unwalled")).toMatch(/^net:\[\d+\]\n$/);
+
+    sandbox.command("iptables", "");
+    await prepare();
+    expect(existsSync(sandbox.path("run/cdktf-mesos-unwalled"))).toBe(false);
   });
 
   it("starts no agent without that rule", async () => {

@@ -182,3 +182,30 @@ it("a task that does not fit its image leaves the reason in its sandbox, for the
   expect([status, `${container.read(`sandbox/${MISFIT_FILE}`)}\n`]).toEqual([1, stderr]);
   expect(stderr).toContain("the image has no 'nobody' in /etc/passwd");
 });
+
+describe("on an agent whose kernel cannot keep its own network from the metadata service", () => {
+  it("a task in that network does not start, and says why", () => {
+    container.write("prepare", "readlink /proc/self/ns/net >/run/cdktf-mesos-unwalled");
+
+    expect(container.start({ spec: {} }, "echo started")).toMatchObject({ status: 1, stdout: "" });
+    expect(container.read(`sandbox/${MISFIT_FILE}`)).toMatch(
+      /'hostPorts' does not start .* 'publishedPorts' .* xt_cgroup/,
+    );
+  });
+
+  it("a task with a network of its own starts", () => {
+    container.write("prepare", `echo '${fs.readlinkSync("/proc/self/ns/net")}' >/run/cdktf-mesos-unwalled`);
+
+    expect(container.start({ spec: {} }, "echo started")).toEqual(printed("started\n"));
+  });
+});
+
+it("a task whose output is dropped leaves only the reason in its log, and keeps its exit code", () => {
+  const script = "echo secret; echo secret >/dev/stderr; head -c 2M /dev/zero; exit 3";
+
+  expect(container.start({ spec: { dropsOutput: true, mayComplete: true } }, script)).toEqual({
+    status: 3,
+    stdout: "",
+    stderr: expect.stringMatching(/^[^\n]*logging: { driver: none }[^\n]*\n$/),
+  });
+});

@@ -17,6 +17,7 @@ import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
 import { withLentBuilds } from "./planning/lent-builds";
 import { reportMailServers } from "./planning/local-urls";
+import { requireRoles } from "./planning/placement";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
 import { unsetSecrets } from "./planning/unset-secrets";
@@ -91,6 +92,7 @@ export function applicationPlan(
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
+  for (const { service } of services) requireRoles(scope, service, () => Launcher.of(props.cluster).agents);
   return {
     applicationName,
     folder,

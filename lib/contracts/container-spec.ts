@@ -17,6 +17,8 @@ export interface ContainerSpec {
    */
   readonly healthCheck?: "definition" | "image" | "watch";
   readonly mayComplete?: true;
+  /** Whether the agent discards what the task writes to its standard output and error. */
+  readonly dropsOutput?: true;
   /** Gives the task process ids of its own, `HOSTNAME` and `/.dockerenv`. */
   readonly init?: Init;
   /** The names of each replica, for a task with `init` and a network of its own. */

@@ -29,3 +29,6 @@ export const HOST_KEYS_FOLDER = ".cdktf-mesos/known_hosts.d";
 
 /** Folder of the public keys by which ssh and Terraform choose a key of an ssh-agent, in the user's home. */
 export const PUBLIC_KEYS_FOLDER = ".cdktf-mesos/public-keys";
+
+/** Only present on an agent that cannot keep tasks in its own network from the metadata service. It names that network's namespace. */
+export const UNWALLED_FILE = "/run/cdktf-mesos-unwalled";

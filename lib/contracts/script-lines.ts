@@ -8,3 +8,7 @@ export const WRONG_PLATFORM = "[wrong-platform]";
 
 /** In the log of a job that a rehearsal has not run, because its image is simulated. */
 export const NOT_RUN = "[not-run]";
+
+/** The only line in the log of a task with `dropsOutput`, at each start. */
+export const DROPPED_OUTPUT =
+  "its output is dropped, because the Compose file has logging: { driver: none }; remove that to see it";

@@ -8,8 +8,15 @@ const read = (file: string): string => fs.readFileSync(path.join(__dirname, file
 
 const [table = ""] = /## Carried out.*?\n## /s.exec(read("../../../docs/reference/compose-keys.md")) ?? [];
 
-/** Both sides refuse to start with this until the volume exists, and each creates it in its own way. */
-const NOT_COMPARED = ["/volumes.external"];
+const NOT_COMPARED = [
+  // Both sides refuse to start with this until the volume exists, and each creates it in its own way.
+  "/volumes.external",
+  // Only `driver: none` has an effect, which leaves no output to compare.
+  "logging",
+  // Only Swarm reads these.
+  "deploy.placement.constraints",
+  "deploy.placement.max_replicas_per_node",
+];
 
 const CARRIED_OUT = (table.match(/^\| `[^|]+/gm) ?? [])
   .flatMap((cell) => cell.match(/[\w./]+/g) ?? [])

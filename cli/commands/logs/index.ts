@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { type LogLines, logText } from "../../../lib/contracts/requests/logs";
+import { DROPPED_OUTPUT } from "../../../lib/contracts/script-lines";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askJobs, jobNames } from "../../../client/cluster/jobs";
@@ -129,8 +130,12 @@ async function printKept(
   }
   const last = lastOfEach(lines, count);
   mentionLimit(last.length < lines.length);
-  if (lines.length === 0)
+  if (lines.length === 0) {
     warn(`${names.join(", ")} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
+    // The log has the reason only at the start of a task.
+    for (const { name, spec } of await askAny(cluster, "declarations", {}).catch(() => []))
+      if (names.includes(name) && spec?.container?.dropsOutput) warn(`${name}: ${DROPPED_OUTPUT}`);
+  }
   const shown = ({ time, replica, stream, text }: KeptLine) =>
     `${logPrefix || timestamps ? `${localTime(time)} ` : ""}${logPrefix ? `${replica} ${stream} | ` : ""}${text}\n`;
   process.stdout.write(last.map(shown).join(""));

@@ -173,7 +173,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly clusterAccess?: ClusterAccess[];
   /**
-   * Group of agents that runs it.
+   * Group of agents that runs it. It replaces `deploy.placement.constraints`.
    *
    * @default - any agent
    */
@@ -223,7 +223,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Whether the replicas run on different agents.
    *
-   * @default false
+   * @default - true for several replicas with `deploy.placement.max_replicas_per_node: 1`
    */
   readonly spread?: boolean;
   /**

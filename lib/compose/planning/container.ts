@@ -6,7 +6,7 @@ import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task
 import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
-import { limitsOf } from "./restrictions";
+import { limitsOf, outputOf } from "./restrictions";
 import { type ComposeService, defined, type Properties } from "./service";
 
 /** Docker's default capabilities that services have beyond those of a task. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
@@ -58,6 +58,7 @@ export function withContainer(service: ComposeService, project: string, given: P
   const container = {
     init: initOf(service),
     ...limitsOf(service),
+    ...outputOf(service),
     ...(added.length > 0 && { addedCapabilities: added }),
   };
   return {

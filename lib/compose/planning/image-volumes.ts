@@ -210,6 +210,7 @@ function obstacleOf(
   if (source === "none") return { cause: "its cluster is in another stack", fix: advice };
   const task = {
     ...options,
+    spread: options.spread ?? properties.spread,
     updateStrategy: options.updateStrategy ?? properties.updateStrategy,
     replicas: options.autoscaling?.maxReplicas ?? options.replicas ?? properties.replicas ?? 1,
   };

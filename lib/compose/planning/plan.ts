@@ -14,6 +14,7 @@ import { grantedFiles, type PlannedFile } from "./contents";
 import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
 import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
+import { placementOf } from "./placement";
 import { healthOf, loadSecOf, processOf } from "./process";
 import { memoryMountsOf, ServiceMounts } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
@@ -103,6 +104,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
+      ...placementOf(service, isJob),
       ...memoryMountsOf(service, mounts.of(service)),
       ...namesOf(service, services),
       ...order.waitsOf(service),

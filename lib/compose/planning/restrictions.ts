@@ -2,6 +2,7 @@
 import type { ContainerSpec } from "../../contracts/container-spec";
 import { Protection } from "../../mesos/workloads/task-properties/protection-options";
 import type { Project } from "../reading/model";
+import { KEPT_OUTPUT } from "../reading/service-keys";
 import { own } from "../reading/tree";
 import { networksOf } from "./network";
 import type { ComposeService } from "./service";
@@ -27,6 +28,14 @@ export function limitsOf({ keys }: ComposeService): ContainerSpec {
     ...(cpus && { cpuLimit: Number(Math.max(cpus, LEAST_CPUS).toFixed(3)) }),
     ...(processes && { processLimit: Math.ceil(processes) }),
   };
+}
+
+/** Whether the output of a service is kept. Docker keeps a copy with every other driver too. */
+export function outputOf(service: ComposeService): ContainerSpec {
+  const { logging } = service.keys;
+  if (logging?.driver === "none") return { dropsOutput: true };
+  if (linesOf(logging).length > 0) service.report("no effect", ["logging"], KEPT_OUTPUT);
+  return {};
 }
 
 /** For Compose, 0 and -1 mean that there is no limit. No machine reaches one of ten million. */
@@ -65,7 +74,7 @@ function isOffline(service: ComposeService, project: Project, isProtected: boole
 
 /** Refuses the values that would tighten a service under Docker, and cannot here. Other values of these keys are harmless. */
 function refuseRestrictions(service: ComposeService, project: Project): void {
-  const { sysctls, blkio_config, ipc, userns_mode, build } = service.keys;
+  const { sysctls, blkio_config, ipc, userns_mode, build, dns, logging } = service.keys;
   const bridgeOptions = networksOf(service).flatMap((name) =>
     linesOf(own(project.networks, name)?.driver_opts),
   );
@@ -74,6 +83,10 @@ function refuseRestrictions(service: ComposeService, project: Project): void {
     blkio_config: linesOf(blkio_config).some((line) => line.startsWith("device_")),
     ipc: ipc === "none",
     userns_mode: /^(?:auto|nomap|private)/.test(String(userns_mode)),
+    // No name server has this address.
+    dns: String(dns) === "0.0.0.0",
+    "logging.options":
+      logging?.driver !== "none" && linesOf(logging?.options).includes("cache-disabled=true"),
     "build.network": build?.network === "none",
     "networks.driver_opts": bridgeOptions.some((line) => STRICT_BRIDGE.test(line)),
   };

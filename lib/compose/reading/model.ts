@@ -75,6 +75,9 @@ export interface Service {
   /** The shapes of these four are not checked. */
   readonly sysctls?: unknown;
   readonly blkio_config?: unknown;
+  readonly dns?: unknown;
+  /** Its shape is not checked. */
+  readonly logging?: { readonly driver?: unknown; readonly options?: unknown };
   readonly ipc?: unknown;
   readonly userns_mode?: unknown;
   readonly mem_limit?: number;
@@ -148,6 +151,7 @@ export interface Deploy {
   readonly replicas?: number;
   readonly mode?: string;
   readonly endpoint_mode?: string;
+  readonly placement?: { readonly constraints?: readonly string[]; readonly max_replicas_per_node?: number };
   /** Its shape is not checked. */
   readonly restart_policy?: Readonly<Record<string, unknown>>;
   readonly update_config?: { readonly order?: "start-first" | "stop-first" };

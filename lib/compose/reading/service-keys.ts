@@ -232,6 +232,12 @@ const resources = object({
   ),
 });
 
+const placement = object({
+  constraints: carried(texts, "[only those that every agent meets](compose.md#restrictions)"),
+  max_replicas_per_node: carried(integer, "1 sets `spread` for several replicas"),
+  ...idle("preferences", "use the properties agentGroup and spread"),
+});
+
 const deploy = object({
   replicas: carried(integer, "`replicas`"),
   mode: carried(
@@ -250,7 +256,7 @@ const deploy = object({
   ),
   ...idle("rollback_config", "an update changes one replica after another, and is undone if it fails"),
   restart_policy: carried(anything, "overrides `restart`"),
-  ...idle("placement", "use the properties agentGroup and spread"),
+  placement: carried(placement),
   endpoint_mode: carried(text, "`dnsrr` sets `fixedAddress` to false"),
   labels: carried(labels, ROUTES),
 });
@@ -290,6 +296,9 @@ const envFile = orText(
   },
   (file) => ({ path: file }),
 );
+
+/** The reason why settings for the output have no effect. */
+export const KEPT_OUTPUT = "the output goes to the agent's journal, and to cdktf-mesos logs";
 
 const HOST = "a task gets nothing of its agent; remove it, or run this service elsewhere";
 
@@ -366,7 +375,8 @@ export const SERVICE: Shape = object({
   labels: carried(labels, ROUTES),
   label_file: carried(labelFiles, ROUTES),
   ...idle("annotations", "no tool reads them"),
-  ...idle("logging attach", "the output goes to the agent's journal, and to cdktf-mesos logs"),
+  logging: carried(anything, "`driver: none` drops the output; other settings have no effect"),
+  ...idle("attach", KEPT_OUTPUT),
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("develop", "it is for development"),
   ...idle("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),

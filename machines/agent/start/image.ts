@@ -54,5 +54,5 @@ function textsOf(value: unknown): string[] | undefined {
   return Array.isArray(value) ? value.map(String) : undefined;
 }
 
-/** The settings of a task do not fit its image. A deploy fails at once with this message. */
+/** The settings of a task do not fit its image or its agent. A deploy fails at once with this message. */
 export class Misfit extends Error {}

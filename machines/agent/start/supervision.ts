@@ -79,9 +79,10 @@ export function supervisor(task: Task, own: string, launch: readonly string[]): 
     ...(user.uid > 0 ? ["setpriv", "--securebits=+no_setuid_fixup"] : []),
     ...launch,
   ];
+  const flags = [spec.mayComplete && "may-complete", spec.dropsOutput && "drop-output"];
   const supervise = (rank: string) => [
     ...[`${own}/supervise-task`, `${stopSignal}`, rank, `${TASK_STATE}/pid`],
-    ...[memoryEvents, spec.mayComplete ? "may-complete" : "-"],
+    ...[memoryEvents, flags.filter(Boolean).join() || "-"],
   ];
   // The command `run` finds these arguments, and runs them with its own input and output.
   const hold = ["perl", "-e", "sleep", "held"];

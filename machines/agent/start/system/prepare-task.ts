@@ -6,6 +6,7 @@ import { attempt } from "../../../../lib/contracts/attempt";
 import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
 import { DIGEST_FILE, IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
+import { DROPPED_OUTPUT } from "../../../../lib/contracts/script-lines";
 import { type Image, imageOf, Misfit } from "../image";
 import {
   type LaunchInfo,
@@ -22,6 +23,7 @@ import { settingsFile, signalNumber, supervisor, TASK_STATE } from "../supervisi
 import { accountsOf, mayChangeUser, possibleUsers, type User, userOf, withUser } from "../user";
 import { KERNEL, limitGroup } from "./control-group";
 import { keepImageVolumes } from "./image-store";
+import { requireMetadataWall } from "./metadata-wall";
 import { mountSteps, protectRoot } from "./mounts";
 import { nameContainer } from "./names";
 import { leaveRunning, mount, outputOf, OWN, run, say } from "./programs";
@@ -49,6 +51,7 @@ export function prepareTask({ info: given, command }: Launch, own: ReadonlyMap<s
     throw new Error(
       `the variable "${START_VARIABLE}" is not from the task's definition; remove it from the image`,
     );
+  if (given.rootfs !== undefined) requireMetadataWall();
   const isOurs = (name: string) =>
     [START_VARIABLE, IMAGE_VARIABLE].includes(name) || name.startsWith(WORD_PREFIX);
   const info = withSecrets(
@@ -100,6 +103,7 @@ function prepareContainer(
   const leaf = info.mounts?.filter(({ target }) => target.endsWith("sys/fs/cgroup")).pop()?.source;
   const memoryEvents = leaf && limitGroup(leaf, spec);
 
+  if (spec.dropsOutput && !spec.isHeld) say(DROPPED_OUTPUT);
   const stopSignal = stopSignalOf(spec, image);
   const task = { spec, image, info, user, words, program: command.value ?? "", stopSignal, memoryEvents };
   fs.writeFileSync(`${TASK_STATE}/settings`, settingsFile(task));
