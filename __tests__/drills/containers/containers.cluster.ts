@@ -5,7 +5,7 @@ import { buildImages } from "../images/image-layout";
 import { IMAGES } from "./declared";
 import { ContainerStack } from "./container-stack";
 import { checkFiles, checkSecret, checkSharedVolume, runJobs } from "./file-checks";
-import { checkNames, checkNameServers, checkPorts, killDatabases } from "./network-checks";
+import { checkClosedPorts, checkNames, checkNameServers, checkPorts, killDatabases } from "./network-checks";
 import { checkLimits, checkLogs, checkProcesses } from "./process-checks";
 import { failUpdate, renameDatabase, restartLatest, stopDatabase, updateUnderDownloads } from "./updates";
 
@@ -68,6 +68,7 @@ describeCluster(
       "TCP and UDP ports are open to one network only, also after their replicas are killed",
       async (stack) => {
         await checkPorts(stack);
+        await checkClosedPorts(stack);
         await Promise.all(["web", "blog-db"].map((task) => stack.kill(task)));
         await checkPorts(stack);
       },

@@ -36,6 +36,25 @@ export async function checkPorts(stack: ContainerStack): Promise<void> {
   await Promise.all(stack.cluster.agents.flatMap((agent) => services.map((one) => check(agent, one))));
 }
 
+/** A block and maintenance close the port of Redis as soon as the command has returned. */
+export async function checkClosedPorts(stack: ContainerStack): Promise<void> {
+  const client = [process.execPath, path.join(__dirname, "client.js"), "tcp", CLIENTS.allowed];
+  for (const rule of [
+    ["block", CLIENTS.allowed],
+    ["maintenance", "blog-db"],
+  ]) {
+    await stack.sockShop("traffic", ...rule);
+    try {
+      for (const { address } of stack.cluster.agents) {
+        const answer = await inLabNetwork(stack, ...client, address, String(PORTS.redis), "PING");
+        requireText(`the answer of ${address} during ${rule.join(" ")}`, answer, "");
+      }
+    } finally {
+      await stack.sockShop("traffic", ...rule, "--end");
+    }
+  }
+}
+
 /** Each application reaches its own `db`, and nginx finds an alias at 127.0.0.11. */
 export async function checkNames(stack: ContainerStack): Promise<void> {
   for (const [task, db] of Object.entries(OWN_DB))
