@@ -19,8 +19,8 @@ export interface KnownRules {
   readonly all: readonly TrafficRule[];
   /** Those that hold for the command's environment. */
   readonly current: readonly TrafficRule[];
-  /** Whether the cluster has `router.trustedProxies` or `router.behindCloudflare`. */
-  readonly isBehindProxy: boolean;
+  /** The published TCP ports that a load balancer or a trusted proxy may be in front of. */
+  readonly proxiedPorts: readonly number[];
 }
 
 /** @throws LauncherError if no master answers */
@@ -36,7 +36,7 @@ export async function askRules(cluster: DeployedCluster): Promise<KnownRules> {
   const isOwn = ({ kind, target, environment }: TrafficRule): boolean =>
     kind === "block" ? [undefined, blockScope(cluster)].includes(environment) : isInScope(cluster, target);
   const current = all.filter((rule) => holds(rule, now) && isOwn(rule));
-  return { now, all, current, isBehindProxy: results.some((one) => one.isBehindProxy) };
+  return { now, all, current, proxiedPorts: results.flatMap((one) => one.proxiedPorts ?? []) };
 }
 
 /** The environment for whose routes the command's blocks are. Production's are for the whole cluster. */

@@ -19,7 +19,7 @@ const REPLICAS = [
 const tcp = (port: number) => ({ protocol: "tcp", port });
 /** The routes, the published ports and the host ports of services. */
 let ways: Record<string, { routes?: object[]; ports?: object[]; hostPorts?: number[] }>;
-let isBehindProxy: boolean;
+let proxiedPorts: number[];
 let rules: TrafficRule[];
 let late: string[];
 
@@ -30,7 +30,7 @@ async function traffic(line: string, chosen = "production"): Promise<string> {
   answerRequests((request, params) => {
     if (request === "add-traffic-rules") rules.push(...(params.rules as TrafficRule[]));
     return {
-      "traffic-rules": { now: NOW, rules, isBehindProxy },
+      "traffic-rules": { now: NOW, rules, proxiedPorts },
       status: REPLICAS,
       declarations: REPLICAS.map(({ service: name, application }) => ({
         name,
@@ -52,7 +52,7 @@ const listed = async (chosen?: string) => JSON.parse(await traffic("--json", cho
 const warnings = () => jest.mocked(warn).mock.calls.map(([text]) => text);
 
 beforeEach(() => {
-  [rules, late, isBehindProxy] = [[], [], false];
+  [rules, late, proxiedPorts] = [[], [], []];
   ways = {
     "blog-web": { routes: [{ host: "blog.lan", path: "", port: 80 }] },
     "blog-db": { ports: [tcp(5432)] },
@@ -104,11 +104,11 @@ describe("the command traffic", () => {
 
   it("names the ways that it leaves open", async () => {
     ways["blog-worker"] = { hostPorts: [8080] };
-    ways["blog-db"] = { ports: [tcp(443)] };
-    isBehindProxy = true;
+    ways["blog-db"] = { ports: [tcp(443), tcp(5432)] };
+    proxiedPorts = [443];
     const [hostPort, hidden, proxy] = [
       "not covered: host port 8080 of blog-worker, and any load balancer",
-      "not covered: clients that come through your trusted proxy to tcp 443 of blog-db",
+      "not covered: clients that come through a proxy or a load balancer to tcp 443 of blog-db",
       "not covered: requests that the proxy blog-db passes on",
     ].map((text) => expect.stringContaining(text) as string);
     const gaps = (line: string, chosen?: string) => traffic(line, chosen).then(warnings);

@@ -13,14 +13,19 @@ export function hostPortGaps(services: readonly Declaration[]): string[] {
   );
 }
 
-/** For a cluster behind a proxy. The kernel forwards a published port, and reads no `X-Forwarded-For`. */
-export function hiddenClientGaps(services: readonly Declaration[]): string[] {
-  return services.flatMap(({ name, routes: { ports = [] } = {} }) =>
-    ports.length === 0
-      ? []
-      : `clients that come through your trusted proxy to ${ports.map(portKey).join(", ")} of ${name}, where the routers see only ` +
-        "the proxy's address; block them at that proxy",
-  );
+/**
+ * The kernel forwards a published port, and reads no `X-Forwarded-For`.
+ *
+ * @param proxied as in `KnownRules`
+ */
+export function hiddenClientGaps(services: readonly Declaration[], proxied: readonly number[]): string[] {
+  return services.flatMap(({ name, routes }) => {
+    const ports = routes?.ports?.filter(({ protocol, port }) => protocol === "tcp" && proxied.includes(port));
+    return ports?.length
+      ? `clients that come through a proxy or a load balancer to ${ports.map(portKey).join(", ")} of ${name}, because the routers ` +
+          "see only its address; block them there"
+      : [];
+  });
 }
 
 /** @param open the other services of the applications of those in maintenance */

@@ -156,7 +156,7 @@ function blocksOf(deployed: DeployedCluster, networks: readonly string[], known:
   );
   return {
     subjects: [...new Set(networks)].map((target) => ({ kind: "block", target, environment })),
-    gaps: [...hostPortGaps(services), ...(known.isBehindProxy ? hiddenClientGaps(services) : [])],
+    gaps: [...hostPortGaps(services), ...hiddenClientGaps(services, known.proxiedPorts)],
   };
 }
 

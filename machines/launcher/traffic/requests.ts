@@ -20,7 +20,7 @@ export const TRAFFIC_HANDLERS: Handlers<TrafficRequests> = {
     run: async (context) => ({
       now: context.clock.now(),
       rules: readRules(context),
-      isBehindProxy: readRouterSettings(context.files, context.paths.routerSettings).isBehindProxy,
+      proxiedPorts: readRouterSettings(context.files, context.paths.routerSettings).proxiedPorts,
     }),
   },
   "add-traffic-rules": {

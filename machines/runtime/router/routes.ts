@@ -9,8 +9,8 @@ export interface RouterSettings {
   /** Whether a load balancer ends HTTPS. */
   readonly behindHttps?: boolean;
   readonly trustedProxies?: readonly string[];
-  /** On masters: whether the user has named proxies, which may be in front of published ports too. */
-  readonly isBehindProxy?: boolean;
+  /** On masters: the published TCP ports that a load balancer or a trusted proxy may be in front of. */
+  readonly proxiedPorts?: readonly number[];
   /** The networks of Cloudflare or a load balancer. Visitors may be in them too, so only one address of a request counts as such a proxy. */
   readonly edgeProxies?: readonly string[];
   /** The only networks that get routes. By default, the firewall decides. */

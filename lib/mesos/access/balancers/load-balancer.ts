@@ -114,18 +114,7 @@ export class LoadBalancer extends Construct {
     followProvider(this, props.cluster, props.provider);
     const { cluster, port, accessLogBucket, internetFacing = true } = props;
     keepPath(this, [`balancer ${cluster.clusterName} ${port}`]);
-    cluster._launcher.servedPorts.add(port);
-    cluster._launcher.exposure.open(this, {
-      port,
-      cidrs: props.cidrs,
-      via: "load balancer",
-      name: this.node.path,
-    });
-    if (leadsToRouters(props)) {
-      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
-      const isPlain = props.certificateArn === undefined;
-      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
-    }
+    this.register();
     const parts = (this.parts = new BalancerParts(this, cluster, {
       name: "balancer",
       title: "load balancer",
@@ -148,6 +137,25 @@ export class LoadBalancer extends Construct {
     this.url = `${tls ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
     cluster._launcher.output.addUrl(this, this.url, !internetFacing);
     if (leadsToRouters(props)) cluster._routers.addUrl(this, this.url);
+  }
+
+  /** Tells the cluster to which port of its agents it forwards. */
+  private register(): void {
+    const { props } = this;
+    const { cluster, port } = props;
+    cluster._launcher.servedPorts.add(port);
+    cluster._routers.balancedPorts.add(port);
+    cluster._launcher.exposure.open(this, {
+      port,
+      cidrs: props.cidrs,
+      via: "load balancer",
+      name: this.node.path,
+    });
+    if (leadsToRouters(props)) {
+      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
+      const isPlain = props.certificateArn === undefined;
+      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
+    }
   }
 
   private createTargets(): string {

@@ -86,6 +86,8 @@ export class Routers extends Construct {
     () => [...this.agents].map((machine) => machine.port ?? this.props.ssh.port),
     () => this.isOnMasters,
   );
+  /** The ports of the agents to which application load balancers forward. */
+  public readonly balancedPorts = new Set<number>();
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly balancerUrls = new Map<TerraformStack, string>();
   private readonly machines = new Map<string, MesosHost>();
@@ -299,7 +301,7 @@ export class Routers extends Construct {
         dnsProvider,
         dnsVersion,
         scaledGroups: this.props.scaledGroups?.(),
-        isBehindProxy: options.behindCloudflare || options.trustedProxies?.length ? true : undefined,
+        proxiedPorts: this.proxiedPorts(options),
         plainBalancer: this.balancer?.isPlain || undefined,
       };
     const ipv6Cidrs = mayBeIpv6(options.cidrs);
@@ -329,6 +331,15 @@ export class Routers extends Construct {
     const opened = this.published.all.filter(isWebPort).flatMap((one) => one.cidrs);
     if (opened.every((one) => cidrs.includes(one))) return undefined;
     return cidrs;
+  }
+
+  /** The published ports at which the routers may see a proxy in place of the client; undefined if there are none. */
+  private proxiedPorts({ behindCloudflare, trustedProxies = [] }: RouterOptions): number[] | undefined {
+    const hasProxy = behindCloudflare || trustedProxies.length > 0;
+    const ports = this.published.all
+      .filter(({ protocol, port }) => protocol === "tcp" && (hasProxy || this.balancedPorts.has(port)))
+      .map(({ port }) => port);
+    return ports.length > 0 ? ports.toSorted((one, other) => one - other) : undefined;
   }
 
   /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */
