@@ -1,4 +1,4 @@
-import { Aspects, type TerraformStack, TerraformVariable, Testing } from "cdktf";
+import { Aspects, type TerraformStack, Testing } from "cdktf";
 
 import {
   HealthCheck,
@@ -259,21 +259,5 @@ describe("published ports on hosts of your own", () => {
     hosts(stack);
 
     expect(Testing.synth(stack)).not.toMatch(/"published"|publishesPorts/);
-  });
-
-  it("fail the guard if a database is open to everybody", () => {
-    const stack = testStack();
-    const all = new TerraformVariable(stack, "all", { type: "string", default: "0.0.0.0/0" }).stringValue;
-    const publishedPorts = [
-      DB,
-      { port: 16379, taskPort: 6379, cidrs: [all] },
-      { port: 2222, taskPort: 22, cidrs: [all] },
-    ];
-    addTask(hosts(stack), { publishedPorts });
-    Aspects.of(stack).add(new SecurityGuard());
-
-    expect(() => Testing.synth(stack, true)).toThrow(
-      /\n +\[test\] test\/db: 0.0.0.0\/0 must not reach Redis at tcp 16379; [^\n]+\n\s*\n/,
-    );
   });
 });

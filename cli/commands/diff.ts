@@ -18,6 +18,8 @@ names the stacks that have left the program, but are still deployed. Each of sta
   services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
   jobs           items with add, update, run, check, remove or forget
   routes         items with add, change or remove, named by their service
+  exposure       items with add, change or remove: the ways from outside, named by their service or "all stacks"; the detail
+                 says EVERYONE if anyone can use one
   access         items with change: services and jobs with another protection, or other links, networks, clusterAccess or rights in AWS
   images         items with build, check or promote
   uploads        items with upload or check: folders and files of this computer that go into volumes

@@ -15,9 +15,14 @@ interface ReachOptions {
 }
 
 const HELP = `
-It reads the security groups, routes and public addresses of the synthesized stack. Where the stack does not define them,
-as with the routes of an existing subnet, it assumes that everything is open. It does not check which programs listen on
-the machines.
+On AWS, it first reads the security groups, routes and public addresses of the synthesized stack. Where the stack does not
+define them, as with the routes of an existing subnet, it assumes that everything is open. It does not check which programs
+listen on the machines.
+
+On AWS and on your own hosts, it lists each way from outside to a task, from all stacks of the project, in a plan's words:
+  web: route shop.example.com/admin to its port 8000: open to EVERYONE (0.0.0.0/0), with a password
+  db: published port tcp 5432: open to 203.0.113.0/24
+Networks in a Terraform variable appear by its name. Only a plan knows their values.
 
 If the stack's cluster has protected tasks, it then lists the rules that a deploy sends for them, from all stacks of the project:
   task web > task db: tcp 5432                a link
@@ -28,6 +33,7 @@ Routers, health checks, connect and run reach every task, and every task reaches
 
 With --tasks, --from or --to, it shows only tasks, writes no file, and needs no folder. --from and --to together answer
 whether a connection is allowed, why, and what to add. Without a port, you get an answer for each port of the task.
+--from outside asks for the ways from outside the cluster, and --to alone lists them too.
 
 The output is sorted, so that you can compare it with that of a later synth.
 
@@ -40,6 +46,7 @@ Examples:
   $ npx ${COMMAND} reach cdktf.out/stacks/mesos | diff expected.txt -
   $ npx ${COMMAND} reach --from web --to db
   $ npx ${COMMAND} reach --from web --to machines:443
+  $ npx ${COMMAND} reach --from outside --to db:5432
   $ npx ${COMMAND} reach --to db`;
 
 export const command: Command = new Command("reach")
@@ -49,7 +56,7 @@ export const command: Command = new Command("reach")
     "folder of the stack, with its cdk.tf.json (default: that of the only stack, or of mesos)",
   )
   .option("--tasks", "list only what is allowed between tasks")
-  .option("--from <task>", "only connections that this task or job opens")
+  .option("--from <task>", "only connections that this task or job opens, or those from outside")
   .option(
     "--to <task>",
     "only connections to this task; with --from also like db:5432, dns:53/udp or machines:443",
@@ -81,11 +88,12 @@ function defaultFolder(): string {
 function reach(folder: string): void {
   const template = readStack(folder);
   const reaches = analysis.reachability(template);
-  const tasks = clustersIn(folder)
-    .filter(({ members }) => usesPolicies(members))
-    .flatMap((cluster) => analysis.taskLines(cluster));
-  writeFileSync(join(folder, "reachability.md"), `${analysis.reachPage(reaches, tasks)}\n`);
-  [...reaches.map(analysis.reachText), ...tasks].forEach(print);
+  const lines = clustersIn(folder).flatMap((cluster) => [
+    ...analysis.wayLines(cluster),
+    ...(usesPolicies(cluster.members) ? analysis.taskLines(cluster) : []),
+  ]);
+  writeFileSync(join(folder, "reachability.md"), `${analysis.reachPage(reaches, lines)}\n`);
+  [...reaches.map(analysis.reachText), ...lines].forEach(print);
   const halfOpen = analysis.halfOpenRules(template);
   if (halfOpen.length > 0) throw new Error(halfOpen.join("\n"));
 }
@@ -93,14 +101,23 @@ function reach(folder: string): void {
 function reachTasks(folder: string | undefined, { from, to }: ReachOptions): void {
   const all = clustersIn(folder).filter(({ members }) => members.length > 0);
   if (all.length === 0) throw new Error(`there are no tasks in ${folder ?? "the stacks of this project"}`);
-  const clusters = analysis.clustersWith(all, [from ?? [], to?.name ?? []].flat());
+  // A task with that name comes first.
+  const isOutside =
+    from === analysis.OUTSIDE && !all.some(({ members }) => members.some(({ name }) => name === from));
+  const clusters = analysis.clustersWith(all, [isOutside ? [] : (from ?? []), to?.name ?? []].flat());
   if (from === undefined || to === undefined) {
     if (to?.port !== undefined)
       throw new Error("--to takes a port only with --from; add that, or leave out the port");
-    return clusters.flatMap((cluster) => analysis.taskLines(cluster, { from, to: to?.name })).forEach(print);
+    const linesOf = (cluster: Cluster) => [
+      ...(isOutside || to !== undefined ? analysis.wayLines(cluster, to?.name) : []),
+      ...(isOutside ? [] : analysis.taskLines(cluster, { from, to: to?.name })),
+    ];
+    return clusters.flatMap(linesOf).forEach(print);
   }
   for (const cluster of clusters) {
-    const answers = analysis.answersOf(cluster, from, to);
+    const answers = isOutside
+      ? analysis.answersFromOutside(cluster, to)
+      : analysis.answersOf(cluster, from, to);
     if (clusters.length > 1) print(`cluster ${cluster.name}:`);
     answers.flatMap(({ lines }) => lines).forEach(print);
     if (answers.every(({ outcome }) => outcome === "dropped")) process.exitCode = 1;

@@ -3,7 +3,7 @@ import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import { labelledBlocks } from "../../lib/contracts/blocks";
 import { METADATA_KEY, type ResourceMetadata } from "../../lib/contracts/resource-metadata";
-import type * as format from "../../lib/contracts/summary-format";
+import type { ClusterSummary } from "../../lib/contracts/summary-format";
 
 /** A block of a synthesized stack: its arguments by their names. */
 export type Block = Readonly<Record<string, unknown>>;
@@ -159,12 +159,6 @@ export function constructPaths(template: Template, scope?: string): Map<string, 
 /** The path of a resource's construct. */
 export function pathOf(args: Block): string | undefined {
   return (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path;
-}
-
-/** A summary after the synth, where a list of networks may be a Terraform expression. */
-export interface ClusterSummary extends Omit<format.ClusterSummary, "routerCidrs" | "open"> {
-  readonly routerCidrs?: unknown;
-  readonly open?: readonly { readonly port: number; readonly cidrs: unknown }[];
 }
 
 /** The clusters that a stack creates or imports, by the paths of their constructs. */

@@ -59,6 +59,25 @@ export interface Way {
   readonly guards: Guards;
 }
 
+/** A way into a cluster that the tasks of all its stacks can use. Only the stack that creates the cluster knows these. */
+export interface SharedWay {
+  /** `routers` are ports 80 and 443, and `route` is each route there that has no `cidrs` of its own. */
+  readonly kind: "routers" | "route" | "host port";
+  /** Of a host port. Absent for all of them, on hosts without a firewall. */
+  readonly port?: number;
+  readonly ingress: readonly Ingress[];
+  readonly guards: Guards;
+}
+
+/** A way of any stack, with the firewall as the stack that creates the cluster knows it. */
+export function withIngress(way: Way, shared: readonly SharedWay[]): Way {
+  if (way.requests === undefined && way.ingress !== undefined) return way;
+  const found = shared.find(({ kind, port = way.port }) =>
+    way.requests ? kind === "routers" : kind === "host port" && port === way.port,
+  );
+  return { ...way, ingress: found?.ingress ?? [] };
+}
+
 /** The networks that a route's `cidrs` admit. There, `0.0.0.0/0` also stands for IPv6, unless the list has an IPv6 network. */
 export function admittedBy(cidrs: readonly string[] = EVERYONE): readonly string[] {
   return cidrs.includes("0.0.0.0/0") && !cidrs.some((one) => one.includes(":")) ? EVERYONE : cidrs;

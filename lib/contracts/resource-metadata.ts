@@ -21,6 +21,8 @@ export interface ResourceMetadata {
   readonly endsUpdate?: true;
   /** It only checks or records other changes, so a summary leaves it out, and a partial deploy takes it along. */
   readonly isGuard?: true;
+  /** It records the table of exposure. These are the keys for its cluster's `ways` and then `sharedWays`, or empty for a closed way. */
+  readonly exposes?: readonly string[];
   /** It runs the step `check-data` when the hash of its cluster's record of data changes. */
   readonly checksData?: true;
   /** Its trigger has the services that earlier records of data have had. */

@@ -1,5 +1,5 @@
 /** The summary of each cluster in the comment `mesos` of a synthesized stack. */
-import type { Way } from "./exposure";
+import type { SharedWay, Way } from "./exposure";
 
 /** Summary of a cluster and its tasks. */
 export interface ClusterSummary {
@@ -15,14 +15,11 @@ export interface ClusterSummary {
   readonly tasks: readonly TaskSummary[];
   /** The table of exposure, for the tasks of this stack. */
   readonly ways: readonly Way[];
+  readonly sharedWays: readonly SharedWay[];
   /** TCP ports of the masters that no task reaches. Absent unless masters run tasks. */
   readonly closedPorts?: readonly number[];
-  /** Its `router.cidrs`. Absent behind a `LoadBalancer`, which has its own. */
-  readonly routerCidrs?: readonly string[];
-  /** Set for hosts with `firewall: false`. */
-  readonly lacksFirewall?: boolean;
-  /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
-  readonly open?: readonly { readonly port: number; readonly cidrs: readonly string[] }[];
+  /** Set if it is on hosts of your own, which have no security groups. */
+  readonly hasOwnHosts?: true;
 }
 
 /** Agents of the same kind. */

@@ -1,4 +1,4 @@
-import { parseNetwork } from "../contracts/ipv4";
+import { isEveryone } from "../contracts/exposure-text";
 import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../contracts/ports";
 import { type Block, blocksOf, type Configuration, type Resource } from "./configuration";
 import { METADATA_KEY, type ResourceMetadata } from "../contracts/resource-metadata";
@@ -10,22 +10,29 @@ interface InnerPorts {
   readonly last: number;
 }
 
+/** The ports by which administrators control a machine. */
+export const ADMIN_PORTS: Readonly<Record<number, string>> = {
+  [SSH_PORT]: "SSH",
+  2375: "Docker's API",
+  2376: "Docker's API",
+  3389: "RDP",
+};
+
 const INNER_PORTS: readonly InnerPorts[] = [
-  ...[SSH_PORT, 2375, 2376, 3389].map((port) => ({ protocol: "tcp", first: port, last: port })),
+  ...Object.keys(ADMIN_PORTS)
+    .map(Number)
+    .map((port) => ({ protocol: "tcp", first: port, last: port })),
   ...RESERVED_RULES.flatMap(({ protocol, ports }) =>
     ports === undefined ? [] : [{ protocol, first: ports[0], last: ports[1] }],
   ),
   ...LOCAL_PORTS.map(({ protocol, port }) => ({ protocol, first: port, last: port })),
 ];
 
-/** Shortest prefix of a network that may be let in. A larger network counts as everybody. */
-const SHORTEST_PREFIX = 8;
-
 /** Finds rules that open ports for administrators or for traffic inside a cluster to everybody. */
 export function openPorts(resource: Resource, configuration: Configuration): string[] {
   if (isPublishedDns(resource)) return [];
   return ingressesOf(resource).flatMap((rule) => {
-    const open = networksOf(rule, configuration).filter(isEverybody);
+    const open = networksOf(rule, configuration).filter(isEveryone);
     const ports = innerPorts(rule);
     if (open.length === 0 || ports.length === 0) return [];
     return `${open.join(" and ")} must not reach ${ports.join(", ")}; name the networks that may`;
@@ -47,7 +54,7 @@ function isPublishedDns({ block }: Resource): boolean {
 }
 
 /** Networks written in a rule, in its expressions, or in the defaults of the variables that it uses. */
-function networksOf(rule: Block, { variable = {} }: Configuration): string[] {
+export function networksOf(rule: Block, { variable = {} }: Configuration): string[] {
   const networks = [rule.cidr_ipv4, rule.cidr_ipv6, rule.cidr_blocks, rule.ipv6_cidr_blocks];
   const texts = networks.flatMap((one) => one ?? []).map(String);
   const expressions = texts.some((text) => text.includes("each."))
@@ -58,12 +65,6 @@ function networksOf(rule: Block, { variable = {} }: Configuration): string[] {
   );
   const all = [...expressions, ...variables.map((name) => JSON.stringify(variable[name]?.default) ?? "")];
   return [...new Set(all.flatMap((text) => text.match(/[0-9a-fA-F.:]+\/\d+/g) ?? []))];
-}
-
-/** Whether a network is so large that it counts as everybody. */
-export function isEverybody(network: string): boolean {
-  const [address = "", prefix] = network.split("/");
-  return (address.includes(":") || parseNetwork(network) !== undefined) && Number(prefix) < SHORTEST_PREFIX;
 }
 
 /** Inner ports that a rule opens: all of them if only Terraform knows the ports of the rule. */

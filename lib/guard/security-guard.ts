@@ -1,15 +1,18 @@
 import { Annotations, type IAspect, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
-import { administratorRoles, openDatabases } from "./tasks";
+import { administratorRoles } from "./tasks";
 import { type Configuration, configurationOf, type Resource, resourcesOf } from "./configuration";
 import { openMetadata, plainVolumes } from "./machines";
 import { openPorts } from "./open-ports";
+import { openWay, waysIn } from "./open-ways";
 import { unpinned } from "./unpinned";
 
 /** Checks that a `SecurityGuard` makes. */
 export enum SecurityCheck {
   /**
-   * Ports for administrators, ports that machines of a cluster use among themselves, and published ports of databases must not be open to everybody.
+   * Ports for administrators, ports that machines of a cluster use among themselves, and the ports of databases must not be open to everybody.
+   *
+   * For a task, its own port counts, whichever published port, host port or load balancer leads there, on AWS and on your own hosts.
    *
    * Administrators' ports are those of SSH, RDP and Docker's API. A port is open to everybody if its network is larger than a /8. If the
    * network is a variable, the guard checks its default.
@@ -140,7 +143,7 @@ function findingsOf(stack: TerraformStack, constructs: ReadonlyMap<string, ICons
     ...find(SecurityCheck.VOLUME_ENCRYPTION, resources, named(plainVolumes)),
     ...find(SecurityCheck.METADATA_SERVICE, resources, named(openMetadata)),
     ...find(SecurityCheck.UNPINNED_ARTIFACT, constructs, unpinned),
-    ...find(SecurityCheck.OPEN_PORT, constructs, openDatabases),
+    ...find(SecurityCheck.OPEN_PORT, waysIn(stack), openWay),
     ...find(SecurityCheck.ADMINISTRATOR_ROLE, constructs, administratorRoles),
   ].filter(({ path }) => constructs.has(path));
 }

@@ -1,43 +1,6 @@
-import { TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
-import { MesosTask } from "../mesos/workloads/mesos-task";
-import { defaultOf, variableIn } from "./configuration";
-import { isEverybody } from "./open-ports";
 import { StatementEffect, type TaskRoleStatement } from "../mesos/workloads/roles/policy-statement";
 import { TaskRole } from "../mesos/workloads/roles/task-role";
-
-/** The default ports of well-known databases. */
-const DATABASES: Readonly<Record<number, string>> = {
-  1433: "SQL Server",
-  1521: "Oracle",
-  2379: "etcd",
-  3306: "MySQL",
-  5432: "PostgreSQL",
-  5984: "CouchDB",
-  6379: "Redis",
-  7687: "Neo4j",
-  8086: "InfluxDB",
-  9042: "Cassandra",
-  9200: "Elasticsearch",
-  11211: "Memcached",
-  26257: "CockroachDB",
-  27017: "MongoDB",
-};
-
-/** Finds a task that publishes the port of a database to everybody, under whatever number. */
-export function openDatabases(construct: IConstruct): string[] {
-  if (!(construct instanceof MesosTask)) return [];
-  const known = (cidr: string) => {
-    const variable = variableIn(TerraformStack.of(construct), cidr);
-    return String((variable && defaultOf(variable)) ?? cidr);
-  };
-  return construct._published.flatMap(({ port, protocol, taskPort, cidrs }) => {
-    const database = DATABASES[taskPort];
-    const open = database === undefined ? [] : cidrs.map(known).filter(isEverybody);
-    if (open.length === 0) return [];
-    return `${open.join(" and ")} must not reach ${database} at ${protocol} ${port}; name the networks that may`;
-  });
-}
 
 const ADMINISTRATOR_POLICY = /:aws:policy\/(?:AdministratorAccess|IAMFullAccess)$/;
 

@@ -91,6 +91,27 @@ it.each<[string, Parameters<typeof shop>[0], string[], string[]]>([
   expect(await deployWeb(SHOP, shop(props))).toMatchObject({ items, pending });
 });
 
+it("a deploy of one service shows and records only its own ways from outside", async () => {
+  const routed = (cidrs?: string[]) =>
+    synthesized((stack) => {
+      const cluster = importedCluster(stack, { plainMesos: false });
+      for (const taskName of ["shop-web", "other"])
+        new MesosTask(stack, taskName, {
+          cluster,
+          taskName,
+          image: "any:1",
+          routes: [{ port: 80, host: `${taskName}.test`, cidrs }],
+        });
+    });
+  const { exposure, changes } = await deployWeb(routed(["192.0.2.0/24"]), routed());
+
+  expect(exposure).toMatchObject([{ name: "shop-web", detail: expect.stringContaining("open to EVERYONE") }]);
+  expect(changes.find(({ metadata }) => metadata.exposes)?.after?.triggers_replace).toEqual({
+    "other: route other.test to its port 80": expect.stringContaining("open to 192.0.2.0/24"),
+    "shop-web: route shop-web.test to its port 80": expect.stringContaining("open to EVERYONE"),
+  });
+});
+
 it("a deploy of one service shows and changes only the rights of its own role, and restarts nothing", async () => {
   const withRoles = (...actions: string[]) =>
     synthesized((stack) => {

@@ -189,7 +189,13 @@ it.each<[string, number[], RegExp, Partial<Site>]>([
     /port 80 there.\n.*no certificate yet \(timeout\)/,
     { uncertified: new Map([["new.test", "timeout"]]) },
   ],
-  ["blog.test/private", [], /route's cidrs .* add 198.51.100.4/, {}],
+  ["blog.test/private", [], /route's cidrs .* add 198.51.100.4 to them. If .* router.routeCidrs/, {}],
+  [
+    "blog.test/private",
+    [],
+    /cluster's router.routeCidrs .* add 198.51.100.4 to them.$/,
+    { routeCidrs: MINE },
+  ],
   ["*/down", [], /status 503/, {}],
   ["*/pending", [], /does not have this route/, {}],
   ["*/crash", [], /router answers, but the application does not/, {}],
@@ -202,6 +208,7 @@ it.each<[string, number[], RegExp, Partial<Site>]>([
 it.each([
   [{ cidrs: MINE }, /times out, .* Private Relay .* router.cidrs/],
   [{ routes: [{ route: "*", hasCertificate: false, cidrs: MINE }] }, /gets 403, .* the route's cidrs/],
+  [{ routeCidrs: MINE }, /gets 403, .* router.routeCidrs/],
 ])("hints at the browser's address with %j", async (more, hint) => {
   expect(await checkUrls(site("*", more), network([]))).toEqual({
     warnings: [],

@@ -105,6 +105,7 @@ export function effectLines(stack: string, summary: Summary, kept: readonly stri
     ),
     services: summary.services.filter(changes),
     routes: summary.routes.filter(changes),
+    exposure: summary.exposure.filter(changes),
     jobs: summary.jobs.filter(changes),
     images: summary.images.filter(changes),
     uploads: summary.uploads.filter(changes),

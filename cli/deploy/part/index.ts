@@ -1,5 +1,6 @@
 /** Plans a deploy of some services, which leaves the other changes of their stack pending. */
 import { COMMAND } from "../../../client/terminal/print";
+import { ALL_STACKS } from "../../../lib/contracts/exposure-text";
 import { plural } from "../../../lib/contracts/plural";
 import type { Plan } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
@@ -15,6 +16,8 @@ import { blockOf } from "./dependencies";
 import { addLastSteps } from "./last-steps";
 import { stackPart } from "./stack-part";
 import { isIdle, oldVersionNotes, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
+
+const OPEN_LINKS = "removed links stay open until you deploy the whole stack";
 
 /** The plan of a whole stack, and the services and jobs to take from it. */
 export interface Whole {
@@ -103,18 +106,26 @@ export async function planPart(
     ({ action, address, metadata }) => action !== undefined && !metadata.isGuard && !applied.has(address),
   );
   const names = [...new Set(waiting.map(({ name }) => name))];
-  const pending =
-    names.length > 0 || rest.length === 0 || (!starts && included.length > 0)
-      ? names
-      : [plural(rest.length, "other resource")];
+  const isNamed = names.length > 0 || rest.length === 0 || (!starts && included.length > 0);
   const access = part.plan === undefined ? [] : summary.access.filter(isOwn);
   const staysOpen = names.length > 0 && access.some(({ removes }) => removes);
+  const { exposure, notes } = exposureOf(part.plan ? summary.exposure : [], isOwn, names);
   return {
     ...part,
     plan: part.plan && withAllOutputs(part.plan, planned.plan),
     access,
-    pending,
-    notes: staysOpen ? ["removed links stay open until you deploy the whole stack"] : [],
+    exposure,
+    pending: isNamed ? names : [plural(rest.length, "other resource")],
+    notes: [...(staysOpen ? [OPEN_LINKS] : []), ...(rest.length > 0 ? notes : [])],
+  };
+}
+
+/** The ways that a part changes. A change for all stacks also concerns the services without pending changes. */
+function exposureOf(all: Summary["exposure"], isOwn: (item: Item) => boolean, pending: readonly string[]) {
+  if (!all.some(({ name }) => name === ALL_STACKS)) return { exposure: all.filter(isOwn), notes: [] };
+  return {
+    exposure: all.filter(({ name }) => !pending.includes(name)),
+    notes: [`the changes for ${ALL_STACKS} may be incomplete until you deploy the whole stack`],
   };
 }
 

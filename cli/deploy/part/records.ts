@@ -1,7 +1,9 @@
-/** The state records where services keep their data, and which variables they have. A partial deploy checks and records only its own. */
+/** The state records where services keep their data, which variables they have, and who reaches them. A partial deploy checks and records only its own. */
 import { RECORD_KEY, recordedServices, recordText } from "../../../lib/contracts/data-losses";
 import { allResourcesOf, metadataOf, type Template } from "../../../client/stacks/template";
 import type { Change } from "../summary/changes";
+import { exposureIn } from "../summary/exposure";
+import type { Job } from "../summary/tasks";
 import { sha256 } from "../../../lib/contracts/hash";
 
 /** A copy of a stack whose records of variables refuse nothing, or undefined if none of them would. */
@@ -38,4 +40,19 @@ export function limitDataRecord(
   ]);
   block.input = { [RECORD_KEY]: text };
   check.triggers_replace = { hash: sha256(text) };
+}
+
+/** Keeps the entries of all other tasks in the record of exposure, so that a later plan still shows their changes. */
+export function limitExposure(
+  block: Record<string, unknown>,
+  { before, cluster }: Change,
+  included: readonly Job[],
+): void {
+  const isOwn = ([key]: [string, unknown]) =>
+    included.some(({ name, resource }) => resource.cluster === cluster && key.startsWith(`${name}: `));
+  const declared = exposureIn(block) ?? {};
+  block.triggers_replace = Object.fromEntries([
+    ...Object.entries(exposureIn(before) ?? declared).filter((entry) => !isOwn(entry)),
+    ...Object.entries(declared).filter(isOwn),
+  ]);
 }

@@ -21,7 +21,7 @@ import {
 import { type Change, triggersOf } from "../summary/changes";
 import { changedTriggers, type Job, type Leaving, stoppedBy, type Tasks } from "../summary/tasks";
 import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
-import { limitDataRecord } from "./records";
+import { limitDataRecord, limitExposure } from "./records";
 import type { ImageBuild } from "../../../lib/contracts/image-build";
 
 /** Resources through which clients reach a service, although it does not wait for them. */
@@ -123,6 +123,9 @@ export function stackPart(
   }
 
   const { needed, held } = scopeOf(template, changes, { own, others, hasPending, starts });
+  if (changes.some((one) => one.action && !one.metadata.isGuard && held.has(blockOf(one.address))))
+    for (const record of changes.filter((one) => one.metadata.exposes))
+      limitExposure(blocks.get(record.address) ?? {}, record, included);
   const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);
   keepOutputs(template, launchers);
   // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.

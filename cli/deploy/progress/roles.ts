@@ -174,7 +174,7 @@ function partRole(path: string, hasHosts: boolean): Role | undefined {
   if (path === "Reachable") return { kind: "cluster", name: "cluster", create: "looking up the downloads" };
   if (path === "Launcher/AgentCheck")
     return { kind: "cluster", name: "cluster", create: "checking the agents" };
-  if (path === "Launcher/Release" || path === "Join/Artifact_Lock/Record")
+  if (["Launcher/Release", "Launcher/Exposure", "Join/Artifact_Lock/Record"].includes(path))
     return { kind: "cluster", name: "cluster" };
   const service = /^Launcher\/Teardown\/Services\["(.+)"\]$/.exec(path)?.[1];
   if (service !== undefined) return { kind: "service", name: service, delete: "stopping", removes: true };

@@ -7,6 +7,7 @@ import {
 import { frontsOf, isAwsInstance, type KnownRoute, urlsOf } from "../../../client/cluster/urls";
 import { clusterSummaries, metadataOf, type Template } from "../../../client/stacks/template";
 import { givenUrl } from "../../../client/terminal/cluster-url";
+import type { SharedWay } from "../../../lib/contracts/exposure";
 import type { TaskSummary } from "../../../lib/contracts/summary-format";
 import { isKnown, specIn } from "../summary/changes";
 import type { Site } from "../url-check/site";
@@ -27,6 +28,8 @@ export interface ServingCluster {
   readonly routes: DeclaredRoute[];
   /** Its `router.cidrs`, if the synth knows them. */
   readonly cidrs?: readonly string[];
+  /** Its `router.routeCidrs`, which may have Terraform's expressions. */
+  readonly routeCidrs?: readonly string[];
 }
 
 /** A route, with the kind of its certificate: `own`, `automatic` or `none`. */
@@ -36,6 +39,7 @@ interface DeclaredRoute {
   readonly task: string;
   readonly proxy?: string;
   readonly cidrs?: readonly string[];
+  readonly hasCidrs?: true;
 }
 
 /** Number of URLs that are printed for a cluster. Without a load balancer, each agent has its own. */
@@ -52,17 +56,25 @@ export function servingClusters(
   const serving = new Map<string, ServingCluster>();
   for (const used of chosen.flatMap(clustersOf)) {
     const [same, ...others] = used.isImported ? created.filter(({ name }) => name === used.name) : [];
-    const { stack, path, template, routerCidrs } = same === undefined || others.length > 0 ? used : same;
+    const { stack, path, template, sharedWays } = same === undefined || others.length > 0 ? used : same;
     const routes = (used.tasks ?? []).flatMap((task) => [...routesOf(task, used.template), ...sitesOf(task)]);
     if (!used.tasks?.length || (routes.length === 0 && !mayHaveFront(template))) continue;
     serving.set(path, {
       stack,
       path,
-      cidrs: literalCidrs(routerCidrs),
+      ...accessOf(sharedWays),
       routes: [...(serving.get(path)?.routes ?? []), ...routes],
     });
   }
   return [...serving.values()];
+}
+
+/** Behind a load balancer, the networks that matter are not in `router.cidrs`. */
+function accessOf(ways: readonly SharedWay[] = []): Pick<ServingCluster, "cidrs" | "routeCidrs"> {
+  const { ingress, guards } = ways.find(({ kind }) => kind === "route") ?? {};
+  const isDirect = ingress?.every(({ via }) => via !== "load balancer");
+  const cidrs = ingress?.flatMap(({ via, cidrs }) => (via === "trusted proxy" ? [] : cidrs));
+  return { cidrs: isDirect ? literalCidrs(cidrs) : undefined, routeCidrs: guards?.cidrs };
 }
 
 function literalCidrs(value: unknown): string[] | undefined {
@@ -100,6 +112,7 @@ function routesOf({ name, routes = [] }: TaskSummary, template: Template): Decla
       route,
       task: name,
       cidrs: isKnown(cidrs) ? literalCidrs(cidrs) : undefined,
+      ...(cidrs && { hasCidrs: true }),
       certificate: certificate === "automatic" && !isPublic ? "none" : certificate,
     };
   });
@@ -148,7 +161,7 @@ export function outputAt(path: string, outputs: StackOutputs): ClusterOutput | u
  * @param services those that were deployed, if not all; the routes of the others may be pending
  */
 export function declaredSite(
-  { routes, cidrs }: ServingCluster,
+  { routes, cidrs, routeCidrs }: ServingCluster,
   cluster: ClusterOutput,
   services: readonly string[] = [],
 ): Omit<Site, "uncertified" | "ownAddress"> {
@@ -164,5 +177,6 @@ export function declaredSite(
     agents: cluster.agents.map(({ host }) => host),
     isOnAws: isAwsInstance(cluster.masters[0]?.instance_id),
     cidrs,
+    routeCidrs,
   };
 }

@@ -1,7 +1,6 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { HIDDEN } from "../../../lib/contracts/spec-record";
 import { UNKNOWN } from "./changes";
-import { exposureText, opensToEveryone } from "./exposure";
 import { type Setting, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */
@@ -41,10 +40,7 @@ export function differences(before: Settings, after: Settings, redaction: Redact
   // The value of a new secret is often one that was a plain text until now.
   const addsSecret = changes.some(({ setting, old }) => setting.isSecret && old === undefined);
   const own = { ...redaction, knowsOld: redaction.knowsOld && !addsSecret };
-  const isUncertain = ({ setting, old, now }: Changed) =>
-    old !== undefined &&
-    now?.value.includes(UNKNOWN) &&
-    !opensToEveryone(setting.access, old.value, now.value);
+  const isUncertain = ({ old, now }: Changed) => old !== undefined && now?.value.includes(UNKNOWN);
   // A hash of several values also changes with each one that comes or goes.
   const implied = changes.flatMap(({ setting, old, now }) => (old && now ? [] : (setting.hashes ?? [])));
   return {
@@ -67,8 +63,6 @@ function worded({ key, setting, old, now }: Changed, redaction: Redaction): stri
     return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));
-  if (setting.access)
-    return exposureText(setting.access, subject, { from: old?.value, to: now?.value, isShown });
   const [from, to] = excerpts(old, now);
   if (old === undefined) return `adds ${name}${isShown ? ` ${to}` : ""}`;
   if (now === undefined) return `removes ${name}${isShown && old.kind !== "text" ? ` ${from}` : ""}`;

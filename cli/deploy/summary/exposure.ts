@@ -1,75 +1,174 @@
-/** Words the changes that decide who can use a route or a published port, by their effect. */
-import type { Setting } from "./settings";
+/** Finds the ways from outside to a task that a plan opens, changes or closes. */
+import type { SharedWay, Way } from "../../../lib/contracts/exposure";
+import {
+  ALL_STACKS,
+  networksText,
+  ownerOf,
+  PASSWORD,
+  visitorsText,
+  wayText,
+} from "../../../lib/contracts/exposure-text";
+import type { ClusterSummary } from "../../../lib/contracts/summary-format";
+import type { Values } from "../../../client/terraform/plan";
+import { type Change, isSame, recordedSpecs, type Texts } from "./changes";
+import { routingOf } from "./routes";
+import type { Routes } from "./settings";
+import type { Summary } from "./summary";
+import { isInstalled, type Task, type Tasks } from "./tasks";
 
-/** The old and the new value of a setting; undefined where it has none. */
-interface Change {
-  readonly from?: string;
-  readonly to?: string;
-  /** Whether both may be printed. A plan names EVERYONE even if not, because anyone can find that out by connecting. */
-  readonly isShown: boolean;
+type Item = Summary["exposure"][number];
+
+/** A way that is open after the deploy. */
+interface OpenWay {
+  readonly way: Way | SharedWay;
+  /** Its key in the record. */
+  readonly key: string;
+  readonly visitors: string;
 }
 
-const FAMILIES = ["IPv4", "IPv6"] as const;
-type Family = (typeof FAMILIES)[number];
+/** The entries of the record from `lib/mesos/access/exposure/exposure-record.ts`. Unknown ones are missing. */
+export function exposureIn(values: Values | undefined): Texts | undefined {
+  return values && ((values.triggers_replace ?? {}) as Texts);
+}
+
+/** The ways of a cluster that are open after the deploy. */
+export function openWays(changes: readonly Change[], { name, ways, sharedWays }: ClusterSummary): OpenWay[] {
+  const record = recordOf(changes, name);
+  const after = exposureIn(record?.after);
+  if (after === undefined) return [];
+  return [...ways, ...sharedWays].flatMap((way, index) => {
+    const key = record?.metadata.exposes?.[index];
+    return key ? { way, key, visitors: after[key] ?? (visitorsText(way, laterNetworks) as string) } : [];
+  });
+}
+
+/** The items of all clusters. Those with EVERYONE come first, so that a list that is cut still shows the word. */
+export function exposureItems(
+  changes: readonly Change[],
+  tasks: Tasks,
+  clusters: readonly ClusterSummary[],
+): Item[] {
+  const rank = ({ detail }: Item) => Number(!/^[^;]*EVERYONE/.test(detail));
+  return clusters.flatMap((cluster) => itemsOf(cluster, changes, tasks)).sort((a, b) => rank(a) - rank(b));
+}
 
 /**
- * The effect of a changed setting from `routeSettings`.
- *
- * @param subject the route or the port, as it may be shown
+ * The record shows most changes. The services' own routes show the rest: the record hides paths, is written before the services
+ * start, and is missing in a stack that an earlier release has deployed.
  */
-export function exposureText(access: Setting["access"], subject: string, change: Change): string {
-  const { from, to, isShown } = change;
-  if (access === "password")
-    return `${subject} ${to === undefined ? "NO LONGER" : "now"} asks for a password`;
-  if (access === "clientAddress")
-    return `${subject} ${to === undefined ? "no longer" : "now"} sees its clients' addresses`;
-  const isPort = access === "port";
-  if (isPort && to === undefined) return `closes ${subject}`;
+function itemsOf(summary: ClusterSummary, changes: readonly Change[], tasks: Tasks): Item[] {
+  const cluster = summary.name;
+  const record = recordOf(changes, cluster);
+  if (record?.after === undefined) return [];
+  const open = openWays(changes, summary);
+  const services = tasks.services.filter((one) => one.resource.cluster === cluster && isInstalled(one));
+  const edits = new Map(services.flatMap((one) => [...editsOf(one, summary.ways, tasks)]));
+  // Only the check of the key comes before the record.
+  const isLive = changes.some((one) => one.cluster === cluster && one.before && !one.metadata.keyFiles);
+  const before = exposureIn(record.before) ?? (isLive ? withoutRecord(open, services, tasks) : {});
+  // The ways of a service that comes from another stack stay as they are.
+  const isInState = (name: string) =>
+    name === ALL_STACKS || tasks.teardownOf(name, cluster)?.before !== undefined;
+  const left = new Map(Object.entries(before));
+  const same = new Set(open.filter((one) => take(left, one.key, one.visitors) !== undefined));
+  const item = (name: string, action: Item["action"], detail: string): Item => ({
+    name,
+    cluster,
+    action,
+    detail,
+    addresses: [],
+  });
 
-  const shown = (cidrs: string): string => (isShown ? cidrs : "(not shown)");
-  const wasOpen = from === undefined ? !isPort : isEveryone(from);
-  const instead = from === undefined ? "" : ` instead of ${shown(from)}`;
-  if (to !== undefined && !isEveryone(to)) {
-    const family = openFamily(to);
-    const networks = shown(to) + (family ? ` (EVERYONE on ${family})` : "");
-    const isLimit = wasOpen || (family === undefined && onlyCloses(from ?? "", to));
-    return isLimit ? `limits ${subject} to ${networks}` : `opens ${subject} to ${networks}${instead}`;
-  }
-  const everyone = to !== undefined && isShown ? `EVERYONE (${to})` : "EVERYONE";
-  return wasOpen ? `${subject} stays open to ${everyone}` : `opens ${subject} to ${everyone}${instead}`;
+  const opened = open.flatMap((one) => {
+    const [name, edit] = [ownerOf(one.way), edits.get(one.way as Way)];
+    const detail = `${wayText(one.way)}: ${one.visitors}`;
+    if (same.has(one) || !isInState(name)) return edit ? item(name, edit, detail) : [];
+    const old = take(left, one.key);
+    if (old === undefined) return item(name, "add", detail);
+    const loss =
+      old.includes(PASSWORD) && !one.visitors.includes(PASSWORD) ? `, NO LONGER with ${PASSWORD}` : "";
+    return item(name, "change", `${detail}${loss}; was ${old}`);
+  });
+  // A service that leaves the stack has a line of its own, and may keep running in another one.
+  const staying = new Set([ALL_STACKS, ...summary.tasks.map(({ name }) => name)]);
+  const closed = [...left].flatMap(([key, old]) => {
+    const [, name = "", way] = /^(.*?): (.*?)(?: #\d+)?$/s.exec(key) ?? [];
+    return staying.has(name) ? item(name, "remove", `${way}; was ${old}`) : [];
+  });
+  return [...opened, ...closed];
 }
 
-/** Whether a changed setting opens a route or a port to everyone on IPv4 or IPv6, whatever the rest of its new list turns out to be. */
-export function opensToEveryone(access: Setting["access"], from: string, to: string): boolean {
-  return (
-    (access === "networks" || access === "port") &&
-    !isEveryone(from) &&
-    FAMILIES.some((family) => !hasAll(from, family) && hasAll(to, family))
+function recordOf(changes: readonly Change[], cluster: string): Change | undefined {
+  return changes.find((one) => one.cluster === cluster && one.metadata.exposes !== undefined);
+}
+
+/** Removes an entry with this key, and with these visitors if given, and returns its visitors. Ways with hidden paths differ only in a number, which is ignored. */
+function take(entries: Map<string, string | undefined>, key: string, visitors?: string): string | undefined {
+  const stem = (text: string) => text.replace(/ #\d+$/, "");
+  for (const [other, old] of entries)
+    if (stem(other) === stem(key) && old === (visitors ?? old) && entries.delete(other)) return old;
+  return undefined;
+}
+
+/** Stands in for a missing record: all is as it is afterwards, apart from the published ports that go. */
+function withoutRecord(open: readonly OpenWay[], services: readonly Task[], tasks: Tasks): Texts {
+  const ports = services.flatMap((service) =>
+    (routingOf(service, tasks).deployed?.ports ?? []).map((port) => {
+      const way: Way = { ...port, kind: "published port", task: service.name, guards: {} };
+      return [`${way.task}: ${wayText(way)}`, "open"];
+    }),
   );
+  return Object.fromEntries([...ports, ...open.map(({ key, visitors }) => [key, visitors])]) as Texts;
 }
 
-/** For the routers, `0.0.0.0/0` also admits the IPv6 visitors of a trusted proxy, unless the list names IPv6 networks. */
-function isEveryone(cidrs: string): boolean {
-  return hasAll(cidrs, "IPv4") && (!cidrs.includes(":") || hasAll(cidrs, "IPv6"));
+/** The ways to or through a service that it lacks now, or has with other guards. */
+function editsOf(service: Task, all: readonly Way[], tasks: Tasks): Map<Way, "add" | "change"> {
+  const { name, resource, old, spec } = service;
+  const declarations = tasks.declaredOn(resource.cluster);
+  const own = all.filter(({ task }) => task === name);
+  const exists = declarations?.has(name) ?? tasks.teardownOf(name, resource.cluster)?.before !== undefined;
+  if (!exists) return new Map(own.map((way) => [way, "add"]));
+  const live = declarations ? declarations.get(name)?.spec : recordedSpecs(old)[0];
+  if (live === undefined) return new Map();
+  const { deployed = {}, declared = {} } = routingOf(service, tasks);
+  const [before, after] = [entrancesOf(deployed, live.hostPorts), entrancesOf(declared, spec.hostPorts)];
+  const routes = own.filter(({ kind }) => kind === "route");
+  const edits = new Map<Way, "add" | "change">();
+  for (const way of all.filter(({ task, proxy = task }) => proxy === name)) {
+    const { requests, protocol, port } = way;
+    const now = requests
+      ? after[routes.findIndex((one) => isSame(one.requests, requests))]
+      : after.find(({ id }) => id === `${protocol} ${port}`);
+    const earlier = before.filter(({ id }) => id === now?.id);
+    if (!earlier.some(({ access }) => access === now?.access))
+      edits.set(way, earlier.length === 0 ? "add" : "change");
+  }
+  return edits;
 }
 
-/** Whether the old networks were open to everyone on one family, and the new ones admit nobody new on the other. */
-function onlyCloses(from: string, to: string): boolean {
-  const wasAdmitted = (cidr: string): boolean =>
-    hasAll(from, familyOf(cidr)) || from.split(" ").includes(cidr);
-  return openFamily(from) !== undefined && to.split(" ").every(wasAdmitted);
+/** The routes that reach the task, in their order, and then its ports. `access` differs if other visitors may pass. */
+function entrancesOf(
+  { routes = [], ports = [] }: Routes,
+  hostPorts: readonly number[] = [],
+): { id: string; access: string }[] {
+  return [
+    ...routes
+      .filter(({ port }) => typeof port === "number")
+      .map(({ host, path, port, cidrs, hasPassword, user, rateLimits }) => ({
+        id: `${host ?? "*"}${path ?? ""}`,
+        access: [port, cidrs?.toSorted(), hasPassword ?? user !== undefined, rateLimits?.length ?? 0].join(
+          " ",
+        ),
+      })),
+    ...ports.map(({ protocol, port, taskPort, cidrs }) => ({
+      id: `${protocol} ${port}`,
+      access: [taskPort, cidrs.toSorted()].join(" "),
+    })),
+    ...hostPorts.map((port) => ({ id: `tcp ${port}`, access: "" })),
+  ];
 }
 
-/** The first family of which these networks admit all addresses. */
-function openFamily(cidrs: string): Family | undefined {
-  return FAMILIES.find((family) => hasAll(cidrs, family));
-}
-
-/** Whether one of these networks contains all addresses of a family. */
-function hasAll(cidrs: string, family: Family): boolean {
-  return cidrs.split(" ").some((cidr) => cidr.endsWith("/0") && familyOf(cidr) === family);
-}
-
-function familyOf(cidr: string): Family {
-  return cidr.includes(":") ? "IPv6" : "IPv4";
+function laterNetworks(cidrs: readonly string[]): string {
+  const unknown = "networks that are known only during the deploy (maybe EVERYONE)";
+  return networksText(cidrs.map((one) => (one.includes("${") ? unknown : one)));
 }

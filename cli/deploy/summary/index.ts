@@ -9,6 +9,7 @@ import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
 import { abandonedFolders, databaseWarnings, movedFolders } from "./data-records";
 import type { Answers } from "./declarations";
+import { exposureItems } from "./exposure";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
 import { machinesOf, majorityWarnings } from "./machines";
@@ -30,7 +31,7 @@ const UNANSWERED = "so this plan misses what was changed outside this stack, suc
 
 /** A plan, with the parts of its summary that Terraform does not know. */
 export interface DeployPlan
-  extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
+  extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "exposure" | "notes">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
   /** With `--from`: where the images come from, by the addresses of their resources. */
@@ -70,6 +71,7 @@ export function summarize(
     services: services.map(({ item }) => item),
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
+    exposure: deployPlan.exposure ?? exposureItems(whole, tasks, clusters),
     access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
     images: imageItems(changes, knownImages, promoted),
     uploads,
@@ -80,7 +82,7 @@ export function summarize(
       ...containerData(services, machines),
     ],
   };
-  const openings = openingLines(changes, clusters);
+  const openings = openingLines(whole, clusters);
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
   // It only follows the services and jobs of its application.
   for (const one of changes) if (one.metadata.endsUpdate) listed.add(one.address);

@@ -1,16 +1,15 @@
-/** Finds the networks that gain access to the ports of a live cluster. */
-import type { ClusterSummary } from "../../../client/stacks/template";
+/** Finds changes to the firewall of a live cluster. On AWS, they include rules that lead to no task, such as those for SSH. */
+import { networksText, wayText } from "../../../lib/contracts/exposure-text";
+import type { ClusterSummary } from "../../../lib/contracts/summary-format";
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, triggersOf } from "./changes";
+import { openWays } from "./exposure";
 
 /** A port like `tcp 80`, and a network that may connect to it. */
 interface Opening {
   readonly port: string;
   readonly network: string;
 }
-
-const EVERYONE = ["0.0.0.0/0", "::/0"];
-const UNKNOWN = "networks that are known only during the deploy";
 
 /** From `lib/mesos/cluster/hosts/host-setup.ts`. */
 const HOST_FIREWALL = /^null_resource\.\S+_Firewall_[0-9A-F]{8}$/;
@@ -21,7 +20,9 @@ export function openingLines(changes: readonly Change[], clusters: readonly Clus
 }
 
 function onAws(changes: readonly Change[]): string[] {
-  const rules = changes.filter(({ type }) => type === "aws_vpc_security_group_ingress_rule");
+  const rules = changes.filter(
+    ({ type, planned }) => type === "aws_vpc_security_group_ingress_rule" && planned.deposed === undefined,
+  );
   const keyOf = (rule: Values): string => JSON.stringify([rule.security_group_id, openingOf(rule)]);
   const old = new Set(rules.flatMap(({ before }) => (before ? keyOf(before) : [])));
   if (old.size === 0) return [];
@@ -40,39 +41,22 @@ function openingOf(rule: Values): Opening | undefined {
 }
 
 /** The state has only a hash of the old rules, so this lists all that the new ones open. */
-function onHosts(changes: readonly Change[], { name, open = [], lacksFirewall }: ClusterSummary): string[] {
+function onHosts(changes: readonly Change[], cluster: ClusterSummary): string[] {
+  const { name } = cluster;
   const hasNewRules = changes.some((change) => {
     if (change.cluster !== name || !HOST_FIREWALL.test(change.address)) return false;
     const [old, now] = triggersOf(change);
     return change.action === "replace" && old.rules !== now.rules;
   });
   if (!hasNewRules) return [];
-  if (lacksFirewall)
-    return [
-      `${name} has no firewall afterwards; EVERYONE can connect to the ports that no other firewall closes`,
-    ];
-  const openings = open.flatMap(({ port, cidrs }) =>
-    [cidrs]
-      .flat()
-      .map(String)
-      .map((cidr) => ({ port: `tcp ${port}`, network: cidr.includes("${") ? UNKNOWN : cidr })),
-  );
-  return grouped(openings).map(
-    ([ports, networks]) => `the firewall of ${name} changes; afterwards ${networks} can connect to ${ports}`,
-  );
+  return openWays(changes, cluster)
+    .filter(({ way }) => !("task" in way) && way.kind !== "route")
+    .map(({ way, visitors }) => `the firewall of ${name} changes; afterwards, ${wayText(way)}: ${visitors}`);
 }
 
 /** Joins the ports that have the same networks. */
 function grouped(openings: readonly Opening[]): (readonly [ports: string, networks: string])[] {
-  const byPort = new Map<string, Set<string>>();
-  for (const { port, network } of openings) {
-    const shown = EVERYONE.includes(network) ? `EVERYONE (${network})` : network;
-    byPort.set(port, (byPort.get(port) ?? new Set<string>()).add(shown));
-  }
-  const byNetworks = new Map<string, string[]>();
-  for (const [port, networks] of byPort) {
-    const text = [...networks].join(", ");
-    byNetworks.set(text, [...(byNetworks.get(text) ?? []), port]);
-  }
-  return [...byNetworks].map(([networks, ports]) => [ports.join(", "), networks]);
+  const byPort = [...Map.groupBy(openings, ({ port }) => port)];
+  const byNetworks = Map.groupBy(byPort, ([, same]) => networksText(same.map(({ network }) => network)));
+  return [...byNetworks].map(([networks, ports]) => [ports.map(([port]) => port).join(", "), networks]);
 }

@@ -1,9 +1,8 @@
-import { type ClusterSummary, stepInput } from "../../../client/stacks/template";
-import { networksText } from "../../../client/cluster/published-ports";
-import type { TaskSummary } from "../../../lib/contracts/summary-format";
+import { stepInput } from "../../../client/stacks/template";
+import type { ClusterSummary, TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Declaration } from "./declarations";
 import { differences } from "./differences";
-import { routeSettings } from "./settings";
+import { type Routes, routeSettings } from "./settings";
 import { isSame, recordedSpecs } from "./changes";
 import type { Summary } from "./summary";
 import { isInstalled, isRenamed, type Task, type Tasks } from "./tasks";
@@ -49,21 +48,24 @@ function formerOwner(service: Task, tasks: Tasks): string | undefined {
 }
 
 function detailOf({ routes = [], publishedPorts = [] }: Partial<TaskSummary> = {}): string {
-  const ports = publishedPorts.map(
-    ({ protocol, port, cidrs }) => `${protocol} ${port} for ${networksText(cidrs)}`,
-  );
-  return [...routes, ...ports].join(", ");
+  return [...routes, ...publishedPorts.map(({ protocol, port }) => `${protocol} ${port}`)].join(", ");
+}
+
+/** The routes and published ports of a service before and after the deploy. Without the masters, both hide their paths, as the state does. */
+export function routingOf(service: Task, tasks: Tasks): { deployed?: Routes; declared?: Routes } {
+  const { name, resource, old, spec } = service;
+  const declarations = tasks.declaredOn(resource.cluster);
+  if (declarations) return { deployed: declarations.get(name)?.routes, declared: spec.routing };
+  const deployed = isRenamed(service, tasks) ? undefined : recordedSpecs(old)[0]?.routing;
+  return { deployed, declared: recordedSpecs(resource)[1]?.routing };
 }
 
 function effectOf(service: Task, tasks: Tasks): Effect | undefined {
-  const { name, resource, old, spec } = service;
-  const declarations = tasks.declaredOn(resource.cluster);
+  const { old, spec } = service;
+  const { deployed, declared } = routingOf(service, tasks);
   const recorded = isRenamed(service, tasks) ? undefined : recordedSpecs(old)[0]?.routing;
-  const deployed = declarations ? declarations.get(name)?.routes : recorded;
   if (deployed === undefined) return spec.routing && { action: "add" };
   const redaction = { sensitive: tasks.sensitive, knowsOld: false };
-  // The state hides paths, so both sides must.
-  const declared = declarations ? spec.routing : recordedSpecs(resource)[1]?.routing;
   const { certain } = differences(routeSettings(deployed), routeSettings(declared ?? {}), redaction);
   const detail = certain.join(", ");
   if (spec.routing === undefined) return { action: "remove", detail };

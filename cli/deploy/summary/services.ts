@@ -1,7 +1,7 @@
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
-import type { ClusterSummary } from "../../../client/stacks/template";
+import type { ClusterSummary } from "../../../lib/contracts/summary-format";
 import { byName, type Change, recordedSpecs, stopsTasks, triggersOf } from "./changes";
 import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";

@@ -34,8 +34,6 @@ export type Kind = "number" | "name" | "text" | "hidden" | "member";
 interface Traits {
   /** Its own name, if it is a part of something, such as `cidrs` of a route. */
   readonly part?: string;
-  /** The kind of access to a route or a published port that it controls. For a `port`, the value lists the allowed networks. */
-  readonly access?: "password" | "clientAddress" | "networks" | "port";
   /** The names of the hashes that cover it. */
   readonly hashes?: readonly string[];
   /** Whether it may hold a secret that the masters keep apart. */
@@ -159,29 +157,20 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
         [title, "name", route.pathMatch, { part: "pathMatch" }],
         [title, "name", route.taskPath, { part: "taskPath" }],
         [title, "name", route.redirectTo, { part: "redirectTo" }],
-        [title, "name", route.cidrs?.join(" "), { part: "cidrs", access: "networks" }],
+        [title, "name", route.cidrs?.join(" "), { part: "cidrs" }],
         [title, "name", route.certificate, { part: "certificate" }],
         [title, "name", limits, { part: "rateLimits" }],
         [title, "number", route.responseTimeoutSec, { part: "responseTimeoutSec" }],
         [title, "name", route.requestLog === false ? "off" : undefined, { part: "requestLog" }],
         [title, "name", route.environments?.join(" "), { part: "404 for the hosts of" }],
-        [
-          title,
-          "name",
-          (route.hasPassword ?? route.user !== undefined) ? "set" : undefined,
-          { part: "password", access: "password" },
-        ],
+        member(title, route.hasPassword ?? route.user !== undefined, "password"),
       ];
     }),
     ...ports.flatMap(({ protocol, port, taskPort, cidrs, keepClientAddress }): Entry[] => [
-      [`${protocol} ${port}`, "name", cidrs.join(" "), { access: "port" }],
+      member(`${protocol} ${port}`),
+      [`${protocol} ${port}`, "name", cidrs.join(" "), { part: "cidrs" }],
       [`${protocol} ${port}`, "number", taskPort === port ? undefined : taskPort, { part: "taskPort" }],
-      [
-        `${protocol} ${port}`,
-        "name",
-        keepClientAddress ? "set" : undefined,
-        { part: "keepClientAddress", access: "clientAddress" },
-      ],
+      member(`${protocol} ${port}`, keepClientAddress === true, "keepClientAddress"),
     ]),
   ]);
 }
@@ -195,8 +184,8 @@ function settings(entries: readonly Entry[]): Settings {
   );
 }
 
-function member(name: string, isPresent = true): Entry {
-  return [name, "member", isPresent ? "" : undefined];
+function member(name: string, isPresent = true, part?: string): Entry {
+  return [name, "member", isPresent ? "" : undefined, { part }];
 }
 
 function volumeText({ folder, subPath, path, isReadOnly }: VolumeSpec): string {

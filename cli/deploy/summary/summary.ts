@@ -7,6 +7,8 @@ export interface Summary {
   readonly jobs: readonly Item<"add" | "update" | "run" | "check" | "remove" | "forget">[];
   /** By the names of their services. */
   readonly routes: readonly Item<"add" | "change" | "remove">[];
+  /** The ways from outside that open, get other visitors or guards, or close. Named by their service, or `all stacks`. */
+  readonly exposure: readonly Item<"add" | "change" | "remove">[];
   /** Services and jobs whose protection, links, networks, `clusterAccess` or rights in AWS change. */
   readonly access: readonly (Item<"change"> & {
     /** Set if the task loses a link, a network or another permission. */

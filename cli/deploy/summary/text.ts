@@ -18,6 +18,8 @@ const WORDS: Readonly<Record<string, string>> = {
   "Machines clean": "uninstall",
   "Services create": "install",
   "Services stop": "remove",
+  "Exposure add": "open",
+  "Exposure remove": "close",
   "Data delete": "DELETE",
 };
 
@@ -40,6 +42,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
     Services: services,
     Jobs: jobs,
     Routes: routes,
+    Exposure: summary.exposure,
     Access: access,
     Images: images,
     Files: summary.uploads,

@@ -3,7 +3,7 @@ import { BlockList, isIPv4 } from "node:net";
 import { NO_ROUTE_HEADER, REPLICAS_HEADER, STATE_PATH } from "../../../lib/contracts/router";
 import { MAINTENANCE_HEADER } from "../../../lib/contracts/traffic-rules";
 import type { Network, Reply } from "./network";
-import { isLimited, type Page, type Site } from "./site";
+import { isLimited, type Page, type Site, usesRouteCidrs } from "./site";
 
 /** Exit codes of curl: https://curl.se/libcurl/c/libcurl-errors.html */
 const CURL = { unresolved: [6], unreachable: [7, 28], untrusted: [51, 60], handshake: [35] };
@@ -28,7 +28,7 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
     return [`The cluster's router answers in place of ${site.proxy}. Check that portCidrs has ${address}.`];
   }
   if (reply.status !== undefined && (isRouter || !isOwnName || route === undefined))
-    return answerCauses(reply, site);
+    return answerCauses(reply, site, route);
 
   const dns = await dnsCauses(target.hostname, { reply, isOwnName, isRouter }, site, network);
   // If the name points elsewhere, the cluster's own ports are tried, so that all problems show at once.
@@ -41,7 +41,7 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   const lacksCertificate = is(reply, "untrusted") || (site.proxy !== undefined && is(reply, "handshake"));
   if (lacksCertificate && !isAstray) causes.push(certificateCause(target.hostname, reply, site));
   if (causes.length > 0) return causes;
-  if (reply.status !== undefined) return answerCauses(reply, site);
+  if (reply.status !== undefined) return answerCauses(reply, site, route);
   return isRouter
     ? [
         `The router answers, but the application does not (${reply.error}). It may still be starting; see ${STATUS}.`,
@@ -69,12 +69,19 @@ function probe(origin: string, network: Network): Promise<Reply> {
 }
 
 /** The application's own answers are fine, also a 401, 403 or 404. */
-async function answerCauses({ status = 0, text }: Reply, site: Site): Promise<string[]> {
+async function answerCauses(
+  { status = 0, text }: Reply,
+  site: Site,
+  route: Page["route"],
+): Promise<string[]> {
   // HAProxy's page for `http-request deny`
   if (status === 403 && text.includes("Request forbidden by administrative rules")) {
     const address = (await site.ownAddress()) ?? "your address";
+    const isShared = usesRouteCidrs(route, site);
+    const setting = isShared ? "The cluster's router.routeCidrs" : "The route's cidrs";
+    const otherwise = isShared === undefined ? " If the route has none, add it to router.routeCidrs." : "";
     return [
-      `The route's cidrs do not allow this computer (status 403). To open it from here, add ${address} to them.`,
+      `${setting} do not allow this computer (status 403). To open it from here, add ${address} to them.${otherwise}`,
     ];
   }
   if (status === 404 && hasHeader(text, NO_ROUTE_HEADER))

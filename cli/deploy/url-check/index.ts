@@ -4,7 +4,7 @@ import { printable } from "../../../client/terminal/text";
 import { MAINTENANCE_HEADER } from "../../../lib/contracts/traffic-rules";
 import { causesOf, hasHeader, INTERNAL } from "./causes";
 import type { Network } from "./network";
-import { isLimited, type Page, type Site } from "./site";
+import { isLimited, type Page, type Site, usesRouteCidrs } from "./site";
 
 /** Number of URLs of a cluster that are requested, all at once. */
 const MOST_PAGES = 10;
@@ -81,13 +81,20 @@ function pagesOf(site: Site, { isSimulated }: Network): Page[] {
 function browserHint(pages: readonly Page[], site: Site): string[] {
   const hasProxy = pages.some(({ route }) => route?.proxy);
   const cidrs = pages
-    .flatMap(({ route }) => (route ? [route.cidrs, hasProxy ? undefined : site.cidrs] : []))
+    .flatMap(({ route }) =>
+      route
+        ? [
+            !route.proxy && usesRouteCidrs(route, site) ? site.routeCidrs : route.cidrs,
+            hasProxy ? undefined : site.cidrs,
+          ]
+        : [],
+    )
     .find(isLimited);
   if (cidrs === undefined) return [];
   const [property, symptom] =
     hasProxy || cidrs === site.cidrs
       ? [hasProxy ? "portCidrs" : "router.cidrs", "times out"]
-      : ["the route's cidrs", "gets 403"];
+      : [cidrs === site.routeCidrs ? "router.routeCidrs" : "the route's cidrs", "gets 403"];
   return [
     `If your browser ${symptom}, it may use another address than ssh, as with iCloud Private Relay or a VPN. ` +
       `Turn that off, or add that address to ${property}.`,

@@ -4,6 +4,8 @@ import type { KnownRoute } from "../../../client/cluster/urls";
 /** A route to check. `hasCertificate` is also true while its certificate is on order. */
 export interface CheckedRoute extends KnownRoute {
   readonly cidrs?: readonly string[];
+  /** Set if it has networks of its own, even if only Terraform knows them. */
+  readonly hasCidrs?: true;
 }
 
 /** A cluster as visitors should see it. */
@@ -17,6 +19,8 @@ export interface Site extends Pick<DeployedCluster, "fronts" | "internalFronts" 
   readonly isOnAws: boolean;
   /** Its `router.cidrs`, if they are known. */
   readonly cidrs?: readonly string[];
+  /** Its `router.routeCidrs`. */
+  readonly routeCidrs?: readonly string[];
   /** Set while the page of a task that has ports 80 and 443 itself is checked. `cidrs` are then those of its port. */
   readonly proxy?: string;
   /** The masters' reasons why host names have no certificate. */
@@ -34,4 +38,10 @@ export interface Page {
 /** Whether these networks are known to keep some visitors out. */
 export function isLimited(cidrs?: readonly string[]): cidrs is readonly string[] {
   return cidrs !== undefined && !cidrs.includes("0.0.0.0/0");
+}
+
+/** Whether `router.routeCidrs` decides who may use a route; undefined if that is not known. */
+export function usesRouteCidrs(route: CheckedRoute | undefined, { routeCidrs }: Site): boolean | undefined {
+  if (route?.hasCidrs ?? route?.cidrs) return false;
+  return routeCidrs && true;
 }

@@ -1,14 +1,14 @@
 import {
   allResourcesOf,
   clusterSummaries,
-  type ClusterSummary,
   listOf,
   metadataOf,
   pathOf,
 } from "../../../client/stacks/template";
+import { withIngress } from "../../../lib/contracts/exposure";
 import type { Policy } from "../../../lib/contracts/policy-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
-import type { TaskSummary } from "../../../lib/contracts/summary-format";
+import type { ClusterSummary, TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Stack } from "./read-stacks";
 
 /** A cluster with the tasks of all its stacks. */
@@ -41,6 +41,11 @@ export function clustersOf(stacks: readonly Stack[]): Cluster[] {
         ...home.cluster,
         stacks: parts.map(({ stack }) => stack.name),
         tasks: parts.flatMap(({ cluster }) => cluster.tasks),
+        ways: parts.flatMap(({ cluster }) =>
+          home.cluster.isImported
+            ? cluster.ways
+            : cluster.ways.map((way) => withIngress(way, home.cluster.sharedWays)),
+        ),
         members: parts.flatMap(({ cluster, stack }) => membersOf(stack, cluster.path, cluster.tasks)),
       };
     });

@@ -1,3 +1,4 @@
+import { visitorsOf } from "../../../lib/contracts/exposure";
 import { ACCESS_PORTS } from "../../../lib/contracts/policy-advice";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../../lib/contracts/ports";
 import type { Template } from "../../../client/stacks/template";
@@ -47,12 +48,15 @@ function isDownload({ to, traffic: { protocol, first, last } }: Reach): boolean 
 
 /** Who can connect to agents that are machines of your own, and have no security groups. */
 export function openPortsOf(cluster: Cluster): Connection[] {
-  const ports = cluster.open && [
-    ...cluster.open.map((one) => ({ ...one, protocol: "tcp" })),
-    ...cluster.tasks.flatMap(({ publishedPorts = [] }) => publishedPorts),
-  ];
-  return (ports ?? []).flatMap(({ port, protocol, cidrs }) => {
-    const networks = [cidrs].flat().flatMap((cidr) => networksOf(cidr));
+  if (!cluster.hasOwnHosts) return [];
+  const ports = [...cluster.sharedWays, ...cluster.ways].flatMap((way) => {
+    const numbers =
+      way.kind === "routers" ? ACCESS_PORTS.routes : way.kind === "proxy" ? [] : [way.port ?? []].flat();
+    const protocol = "protocol" in way ? way.protocol : "tcp";
+    return numbers.map((port) => ({ port, protocol, cidrs: visitorsOf(way) }));
+  });
+  return ports.flatMap(({ port, protocol, cidrs }) => {
+    const networks = cidrs.flatMap((cidr) => networksOf(cidr));
     const boxes = tasksOn(cluster, port, protocol) ?? [roleId(cluster, "agents")];
     const label = `${protocol === "tcp" ? "port" : protocol} ${port}`;
     return networks

@@ -7,3 +7,4 @@ export { networksOf, rulesOf } from "./rules";
 export { accessText, taskLines, weaknessOf } from "./task-list";
 export { answersOf, clustersWith, type Target } from "./task-question";
 export { trafficText } from "./traffic";
+export { answersFromOutside, OUTSIDE, wayLines } from "./ways";

@@ -2,10 +2,11 @@ import { mermaidChart } from "./mermaid";
 import type { Reach } from "./reachability";
 import { trafficText } from "./traffic";
 
-/** Formats who reaches whom in a stack as a Markdown page: a diagram, and a table with the reasons. The lines about tasks follow. */
-export function reachPage(reaches: readonly Reach[], taskLines: readonly string[] = []): string {
-  const tasks = taskLines.length === 0 ? [] : ["", "```text", ...taskLines, "```"];
-  return ["```mermaid", reachDiagram(reaches), "```", "", reachTable(reaches), ...tasks].join("\n");
+/** Formats who reaches whom in a stack as a Markdown page: a diagram and a table for security groups, if it has any, and then the other lines. */
+export function reachPage(reaches: readonly Reach[], lines: readonly string[] = []): string {
+  const groups = ["```mermaid", reachDiagram(reaches), "```", "", reachTable(reaches)].join("\n");
+  const others = ["```text", ...lines, "```"].join("\n");
+  return [...(reaches.length > 0 ? [groups] : []), ...(lines.length > 0 ? [others] : [])].join("\n\n");
 }
 
 /** Formats who reaches whom as a Mermaid flow chart: one arrow for each pair, labelled with the traffic it allows. */

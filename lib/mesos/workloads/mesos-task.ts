@@ -1,7 +1,6 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
-import type { Forwarding } from "../../contracts/summary-format";
 import type { TaskSpec } from "../../contracts/task-spec";
 import { othersBeside } from "../../private/environments";
 import { checkedProps } from "../../private/checked-props";
@@ -20,7 +19,7 @@ import type { TaskSecret } from "./task-properties/task-secret";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
-import { forwardings, listenedPorts } from "./task-properties/published-port";
+import { listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { withImageVolumes } from "./image-volumes/task-store";
@@ -46,12 +45,6 @@ export class MesosTask extends Construct {
    * @internal
    */
   public readonly _image: string;
-  /**
-   * Its published ports.
-   *
-   * @internal
-   */
-  public readonly _published: readonly Forwarding[];
 
   /**
    * Its routes, and its sites at its own ports 80 and 443.
@@ -77,7 +70,6 @@ export class MesosTask extends Construct {
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
     this.#listens = listenedPorts(spec);
-    this._published = forwardings(spec);
     this._sites = sitesOf(spec);
 
     const resource = new NullResource(this, "Resource", {

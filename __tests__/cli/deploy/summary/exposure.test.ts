@@ -1,73 +1,282 @@
-import { UNKNOWN } from "../../../../cli/deploy/summary/changes";
-import { differences } from "../../../../cli/deploy/summary/differences";
-import { type Routes, routeSettings } from "../../../../cli/deploy/summary/settings";
+import { Fn, TerraformStack, TerraformVariable } from "cdktf";
+import type { Template } from "../../../../client/stacks/template";
+import {
+  HostCluster,
+  type HostClusterProps,
+  LoadBalancer,
+  MesosCluster,
+  MesosTask,
+  type MesosTaskProps,
+  RouteCertificate,
+  type TaskRoute,
+} from "../../../../lib";
+import { testApp, testCluster } from "../../../support/stacks";
+import { itemsOf, planFrom, planOf, summaryOf, synthesized, textOf, valuesOf } from "./plans";
 
-const [OFFICE, SECRET, ALL] = ["192.0.2.0/24", "198.51.100.0/24", "0.0.0.0/0"];
-const SOME_IPV6 = "2001:db8::/32";
-const site = (more: object = {}): Routes => ({ routes: [{ host: "a.example", ...more }] });
-const port = (cidrs: string | string[], keepClientAddress?: boolean): Routes => ({
-  ports: [{ protocol: "tcp", port: 25, taskPort: 25, cidrs: [cidrs].flat(), keepClientAddress }],
+const [OFFICE, ALL] = ["192.0.2.0/24", "0.0.0.0/0"];
+const EVERYONE = "open to EVERYONE (0.0.0.0/0)";
+const SITE = "route a.example.com to its port 80";
+const HOSTS = [{ host: "192.0.2.1" }];
+
+type Tasks = Record<string, Partial<MesosTaskProps>>;
+type Program = { tasks?: Tasks; open?: number } & Partial<HostClusterProps>;
+
+function hostCluster(stack: TerraformStack, props: Partial<HostClusterProps>): HostCluster {
+  const ssh = { privateKeyFile: "/keys/own" };
+  return new HostCluster(stack, "Cluster", {
+    clusterName: "demo",
+    ssh,
+    masters: HOSTS,
+    agents: HOSTS,
+    router: { cidrs: [ALL] },
+    ...props,
+  });
+}
+
+function program({ tasks = {}, open, ...props }: Program): Template {
+  return synthesized((stack) => {
+    const cluster = hostCluster(stack, props);
+    const password = new TerraformVariable(stack, "password", { ephemeral: true } as object).stringValue;
+    if (open !== undefined) cluster.allowToAgents("Own", open, [ALL], "a test");
+    for (const [taskName, { routes, ...more }] of Object.entries(tasks))
+      new MesosTask(stack, taskName, {
+        cluster,
+        taskName,
+        image: "any:1",
+        routes: routes?.map((route) => ({ ...route, password: route.password && password })),
+        ...more,
+      });
+  });
+}
+
+const route = (more: Partial<TaskRoute> = {}) => ({
+  port: 80,
+  host: "a.example.com",
+  certificate: RouteCertificate.none(),
+  ...more,
 });
-
-test.each<[string, Routes, Routes]>([
-  [`opens a.example to EVERYONE instead of ${OFFICE}`, site({ cidrs: [OFFICE] }), site()],
-  ["opens a.example to EVERYONE instead of (not shown)", site({ cidrs: [SECRET] }), site()],
-  [`limits (sensitive) to ${OFFICE}`, site({ host: "covert" }), site({ host: "covert", cidrs: [OFFICE] })],
-  ["a.example NO LONGER asks for a password", site({ hasPassword: true }), site()],
-  ["a.example now asks for a password", site(), site({ user: "me" })],
-  [`opens tcp 25 to ${OFFICE}`, {}, port(OFFICE)],
-  [`opens tcp 25 to EVERYONE (${ALL}) instead of ${OFFICE}`, port(OFFICE), port(ALL)],
-  [`limits tcp 25 to ${OFFICE}`, port(ALL), port(OFFICE)],
-  ["opens tcp 25 to EVERYONE instead of (not shown)", port(SECRET), port(ALL)],
-  ["opens tcp 25 to EVERYONE instead of (not shown)", port(SECRET), port([SECRET, ALL])],
-  ["opens tcp 25 to EVERYONE", {}, port([SECRET, ALL])],
-  ["tcp 25 stays open to EVERYONE", port(ALL), port([ALL, SECRET])],
-  ["limits tcp 25 to (not shown)", port([ALL, SECRET]), port(SECRET)],
-  [`a.example stays open to EVERYONE (${ALL})`, site(), site({ cidrs: [ALL] })],
-  ["a.example stays open to EVERYONE", site({ cidrs: [ALL] }), site()],
-  ["limits a.example to (not shown)", site({ cidrs: [ALL] }), site({ cidrs: [SECRET] })],
-  ["opens tcp 25 to (not shown) instead of (not shown)", port(OFFICE), port(SECRET)],
-  ["tcp 25 no longer sees its clients' addresses", port(ALL, true), port(ALL)],
-  [`opens a.example to EVERYONE instead of ${OFFICE} ::/0`, site({ cidrs: [OFFICE, "::/0"] }), site()],
-  [`opens a.example to EVERYONE (${ALL}) instead of ::/0`, site({ cidrs: ["::/0"] }), site({ cidrs: [ALL] })],
-  ["limits a.example to ::/0 (EVERYONE on IPv6)", site(), site({ cidrs: ["::/0"] })],
-  ["limits a.example to (not shown) (EVERYONE on IPv6)", site(), site({ cidrs: [SECRET, "::/0"] })],
-  [`a.example stays open to EVERYONE (${ALL} ::/0)`, site(), site({ cidrs: [ALL, "::/0"] })],
-  ["opens tcp 25 to EVERYONE instead of (not shown)", port(OFFICE), port([UNKNOWN, ALL])],
-  [`limits a.example to ${ALL} ${SOME_IPV6} (EVERYONE on IPv4)`, site(), site({ cidrs: [ALL, SOME_IPV6] })],
-  [`opens a.example to EVERYONE instead of ${ALL} ${SOME_IPV6}`, site({ cidrs: [ALL, SOME_IPV6] }), site()],
-  [`limits a.example to ${OFFICE}`, site({ cidrs: [ALL, SOME_IPV6] }), site({ cidrs: [OFFICE] })],
-  ["limits a.example to (not shown)", site({ cidrs: [SECRET, "::/0"] }), site({ cidrs: [SECRET] })],
-  [`opens a.example to ${OFFICE} instead of ::/0`, site({ cidrs: ["::/0"] }), site({ cidrs: [OFFICE] })],
-  [
-    "opens a.example to (not shown) (EVERYONE on IPv6) instead of (not shown)",
-    site({ cidrs: [OFFICE] }),
-    site({ cidrs: [UNKNOWN, "::/0"] }),
-  ],
-  ["closes tcp 25", port(ALL), {}],
-])("a plan says: %s", (text, before, after) => {
-  const discretion = { sensitive: [SECRET, "covert"], knowsOld: false };
-
-  expect(differences(routeSettings(before), routeSettings(after), discretion).certain).toEqual([text]);
+const web = (...routes: Partial<TaskRoute>[]): Tasks => ({ web: { routes: routes.map(route) } });
+const db = (...cidrs: string[]): Tasks => ({
+  db: { publishedPorts: [{ port: 15432, taskPort: 5432, cidrs }] },
 });
+const exposure = (before: Program, after: Program) =>
+  itemsOf(planOf(program(before), program(after)), "exposure");
 
-test("a plan does not call a sensitive network with all addresses a limit, and does not print it", () => {
-  const [before, after] = [routeSettings(site()), routeSettings(site({ cidrs: [ALL] }))];
+test("a new task beside the private routes of a public router is open to EVERYONE", () => {
+  const closed = { shop: { routes: [route({ host: "shop.example.com", cidrs: [OFFICE] })] } };
+  const plan = planOf(program({ tasks: closed }), program({ tasks: { ...closed, ...web({}) } }));
 
-  expect(differences(before, after, { sensitive: [ALL], knowsOld: true }).certain).toEqual([
-    "a.example stays open to EVERYONE",
+  expect(textOf(plan).match(/Exposure.*/g)).toEqual([
+    expect.stringMatching(
+      /^Exposure +open +web +route a.example.com to its port 80: open to EVERYONE \(0.0.0.0\/0\)$/,
+    ),
   ]);
 });
 
-test.each([
-  [[OFFICE], [UNKNOWN]],
-  [[ALL], [ALL, UNKNOWN]],
-  [[ALL], ["::/0", UNKNOWN]],
-])("a change from %j to networks that are not known yet is only possible", (before, after) => {
-  const redaction = { sensitive: [], knowsOld: true };
-
-  expect(differences(routeSettings(port(before)), routeSettings(port(after)), redaction)).toEqual({
-    certain: [],
-    possible: ["tcp 25"],
+test("a first deploy lists all ways, those of EVERYONE first", () => {
+  const first = program({
+    router: { cidrs: [ALL], routeCidrs: [OFFICE] },
+    tasks: { ...web({}), ...db(ALL) },
   });
+
+  expect(itemsOf(planOf(undefined, first), "exposure")).toEqual([
+    `add db: published port tcp 15432 to its port 5432: ${EVERYONE}`,
+    `add all stacks: ports 80 and 443 of the routers: ${EVERYONE}`,
+    `add web: ${SITE}: open to ${OFFICE}`,
+    `add all stacks: each route without cidrs of its own: open to ${OFFICE}`,
+  ]);
+});
+
+test.each<[string, Program, Program, string[]]>([
+  [
+    "a route loses its networks",
+    { tasks: web({ cidrs: [OFFICE] }) },
+    { tasks: web({}) },
+    [`change web: ${SITE}: ${EVERYONE}; was open to ${OFFICE}`],
+  ],
+  [
+    "a route loses its password",
+    { tasks: web({ password: "yes" }) },
+    { tasks: web({}) },
+    [`change web: ${SITE}: ${EVERYONE}, NO LONGER with a password; was ${EVERYONE}, with a password`],
+  ],
+  [
+    "a route loses its limit",
+    { tasks: web({ rateLimits: [{ requests: 5, periodSec: 60 }] }) },
+    { tasks: web({}) },
+    [`change web: ${SITE}: ${EVERYONE}; was ${EVERYONE}, with a rate limit`],
+  ],
+  [
+    "router.routeCidrs goes",
+    { router: { cidrs: [ALL], routeCidrs: [OFFICE] }, tasks: web({}) },
+    { tasks: web({}) },
+    [
+      `change web: ${SITE}: ${EVERYONE}; was open to ${OFFICE}`,
+      `change all stacks: each route without cidrs of its own: ${EVERYONE}; was open to ${OFFICE}`,
+    ],
+  ],
+  [
+    "router.cidrs gets wider, which a private route does not follow",
+    { router: { cidrs: [OFFICE] }, tasks: web({ cidrs: [OFFICE] }) },
+    { tasks: web({ cidrs: [OFFICE] }) },
+    ["ports 80 and 443 of the routers", "each route without cidrs of its own"].map(
+      (way) => `change all stacks: ${way}: ${EVERYONE}; was open to ${OFFICE}`,
+    ),
+  ],
+  [
+    "the firewall opens a host port",
+    { tasks: { db: { hostPorts: [9000] } } },
+    { tasks: { db: { hostPorts: [9000] } }, open: 9000 },
+    [`add db: host port tcp 9000: ${EVERYONE}`, `add all stacks: host port tcp 9000: ${EVERYONE}`],
+  ],
+  [
+    "the firewall goes",
+    { router: undefined, tasks: { db: { hostPorts: [9000] } } },
+    { router: undefined, tasks: { db: { hostPorts: [9000] } }, firewall: false },
+    ["db: host port tcp 9000", "all stacks: each host port"].map(
+      (way) => `add ${way}: open to EVERYONE (0.0.0.0/0, ::/0) unless your own firewall closes it`,
+    ),
+  ],
+  [
+    "two halves make everyone",
+    { tasks: db(OFFICE) },
+    { tasks: db("128.0.0.0/1", "0.0.0.0/1") },
+    [
+      `change db: published port tcp 15432 to its port 5432: open to EVERYONE (0.0.0.0/1, 128.0.0.0/1); was open to ${OFFICE}`,
+    ],
+  ],
+  [
+    "a port closes",
+    { tasks: db(ALL) },
+    { tasks: { db: {} } },
+    [`remove db: published port tcp 15432 to its port 5432; was ${EVERYONE}`],
+  ],
+  [
+    "a path comes before a private one",
+    { tasks: web({ path: "/admin", cidrs: [OFFICE] }) },
+    { tasks: web({ path: "/new" }, { path: "/admin", cidrs: [OFFICE] }) },
+    [`add web: route a.example.com/new to its port 80: ${EVERYONE}`],
+  ],
+  [
+    "a path changes, which the state hides",
+    { tasks: web({ path: "/a/b" }) },
+    { tasks: web({ path: "/a" }) },
+    [],
+  ],
+  [
+    "networks change their order",
+    { tasks: db(OFFICE, "10.0.0.0/8") },
+    { tasks: db("10.0.0.0/8", OFFICE) },
+    [],
+  ],
+  [
+    "only an image changes",
+    { tasks: web({}) },
+    { tasks: { web: { routes: [route()], image: "any:2" } } },
+    [],
+  ],
+  ["a service goes", { tasks: web({}) }, {}, []],
+])("%s", (_, before, after, items) => {
+  expect(exposure(before, after)).toEqual(items);
+});
+
+test("a long list of networks is cut, but each change of it shows", () => {
+  const many = (last: number) => [
+    ...Array.from({ length: 20 }, (_, index) => `10.0.${10 + index}.0/24`),
+    `10.1.${last}.0/24`,
+  ];
+
+  expect(exposure({ tasks: db(...many(1)) }, { tasks: db(...many(2)) })).toEqual([
+    expect.stringMatching(/^change db: [^;]+ 10.0.17.0\/24 and 13 more with the checksum \w{8}; was /),
+  ]);
+});
+
+test("the state has no path", () => {
+  const state = valuesOf(program({ tasks: web({ path: "/hook-4711" }, { path: "/other" }) }), 0, {});
+  const [, record] = [...state].find(([address]) => address.includes("Exposure")) ?? [];
+
+  expect(record?.triggers_replace).toMatchObject({
+    "web: route a.example.com/(hidden) to its port 80": EVERYONE,
+    "web: route a.example.com/(hidden) to its port 80 #2": EVERYONE,
+  });
+  expect(JSON.stringify([...state])).not.toContain("hook-4711");
+});
+
+test("a destroy lists nothing", () => {
+  const live = program({ tasks: web({}) });
+
+  expect(summaryOf({ ...planOf(live, undefined), template: live }).exposure).toEqual([]);
+});
+
+test("after a deploy that has failed before a service started, its ways are listed again", () => {
+  const declared = program({ tasks: web({}) });
+  const state = new Map([...valuesOf(declared, 0, {})].filter(([address]) => !/web/.test(address)));
+
+  expect(itemsOf(planFrom(state, declared, {}), "exposure")).toEqual([`add web: ${SITE}: ${EVERYONE}`]);
+});
+
+test("in a state of an earlier release, only edits open a way, and each port that closes is named", () => {
+  const port = { publishedPorts: [{ port: 8000, taskPort: 81, cidrs: [ALL] }] };
+  const old = valuesOf(program({ tasks: { web: { routes: [route()], ...port }, ...db(ALL) } }), 0, {});
+  const state = new Map([...old].filter(([address]) => !address.includes("Exposure")));
+  const declared = program({ tasks: { ...web({}, { host: "b.example.com" }), ...db(ALL) } });
+
+  expect(itemsOf(planFrom(state, declared, {}), "exposure")).toEqual([
+    `add web: route b.example.com to its port 80: ${EVERYONE}`,
+    "remove web: published port tcp 8000 to its port 81; was open",
+  ]);
+});
+
+test("a new load balancer opens the routes", () => {
+  const onAws = (isBalanced: boolean) =>
+    synthesized((stack) => {
+      const cluster = testCluster(stack, { router: { cidrs: [] } });
+      new MesosTask(stack, "Web", { cluster, taskName: "web", image: "any:1", routes: [route()] });
+      if (isBalanced) new LoadBalancer(stack, "Front", { cluster, port: 80, cidrs: [ALL] });
+    });
+
+  expect(itemsOf(planOf(onAws(false), onAws(true)), "exposure")[0]).toBe(
+    `add web: ${SITE}: ${EVERYONE} through a load balancer`,
+  );
+});
+
+test.each<[string, (stack: TerraformStack) => HostClusterProps["router"], string]>([
+  ["private", () => ({ cidrs: [ALL], routeCidrs: [OFFICE] }), `open to ${OFFICE}`],
+  ["public", () => ({ cidrs: [ALL] }), EVERYONE],
+  [
+    "open to a variable",
+    (stack) => ({ cidrs: [Fn.element(new TerraformVariable(stack, "nets", {}).listValue, 0)] }),
+    "open to networks that another stack sets (maybe EVERYONE)",
+  ],
+])("the plan of staging knows a cluster that is %s", (_, router, visitors) => {
+  const app = testApp();
+  const [home, staging] = [new TerraformStack(app, "home"), new TerraformStack(app, "staging")];
+  const cluster = MesosCluster.fromCluster(staging, "Cluster", hostCluster(home, { router: router(home) }));
+  new MesosTask(staging, "Web", { cluster, taskName: "web", image: "any:1", routes: [route()] });
+
+  expect(
+    itemsOf(planOf(undefined, JSON.parse(JSON.stringify(staging.toTerraform())) as Template), "exposure"),
+  ).toEqual([`add web: ${SITE}: ${visitors}`]);
+});
+
+test("a plan for many services is short, and still shows EVERYONE", () => {
+  const names = Array.from({ length: 30 }, (_, index) => `web-${index}`);
+  const tasks = Object.fromEntries(
+    names.map((name) => [
+      name,
+      {
+        cpus: 0.01,
+        routes: [route({ host: `${name}.example.com`, cidrs: name === "web-29" ? undefined : [OFFICE] })],
+      },
+    ]),
+  );
+  const lines = textOf(planOf(program({}), program({ tasks })))
+    .split("\n")
+    .filter((line) => / open /.test(line));
+
+  expect([lines.length, lines[0], lines.at(-1)]).toEqual([
+    21,
+    expect.stringMatching(/web-29 .* EVERYONE/),
+    expect.stringMatching(/10 more$/),
+  ]);
 });

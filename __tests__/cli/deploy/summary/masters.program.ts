@@ -267,7 +267,7 @@ test("routes are named, old and new", async () => {
     "change web: adds b.example.com, removes a.example.com",
   ]);
   expect(await routes(at("a.example.com", ["192.0.2.0/24"]))).toEqual([
-    "change web: limits a.example.com to 192.0.2.0/24",
+    "change web: adds a.example.com cidrs 192.0.2.0/24",
   ]);
   expect(await routes(WEB)).toEqual(["remove web: removes a.example.com"]);
 });

@@ -26,12 +26,14 @@ describe("on your own hosts", () => {
 
   it("a plan says who can reach the routes after a change of router.cidrs", () => {
     expect(textOf(planOf(office, openTo("0.0.0.0/0")))).toContain(
-      "Open      the firewall of demo changes; afterwards EVERYONE (0.0.0.0/0) can connect to tcp 80, tcp 443",
+      "Open      the firewall of demo changes; afterwards, ports 80 and 443 of the routers: open to EVERYONE (0.0.0.0/0)",
     );
   });
 
   it("it says if the firewall is turned off", () => {
-    expect(textOf(planOf(office, openTo(OFFICE, false)))).toContain("demo has no firewall afterwards");
+    expect(textOf(planOf(office, openTo(OFFICE, false)))).toContain(
+      "afterwards, each host port: open to EVERYONE (0.0.0.0/0, ::/0) unless your own firewall closes it",
+    );
   });
 
   it("it says nothing at a first deploy, at a destroy, or if the rules stay", () => {

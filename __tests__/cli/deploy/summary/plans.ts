@@ -116,7 +116,7 @@ export function summaryOf(plan: Partial<TestPlan>): Summary {
 /** The items of a section, each as one text. */
 export function itemsOf(
   plan: TestPlan,
-  section: "machines" | "services" | "jobs" | "routes" | "access" | "images" | "data",
+  section: "machines" | "services" | "jobs" | "routes" | "exposure" | "access" | "images" | "data",
 ): string[] {
   return summaryOf(plan)[section].map(
     ({ action, name, detail }) => `${action} ${name}${detail && `: ${detail}`}`,

@@ -208,9 +208,7 @@ test("a published port shows its networks, and changing them restarts nothing", 
       new MesosTask(stack, "Mqtt", { cluster, taskName: "mqtt", image: "mqtt:1", publishedPorts });
     });
   const plan = planOf(openTo("192.0.2.0/24"), openTo("0.0.0.0/0"));
-  expect(itemsOf(plan, "routes")).toEqual([
-    "change mqtt: opens tcp 1883 to EVERYONE (0.0.0.0/0) instead of 192.0.2.0/24",
-  ]);
+  expect(itemsOf(plan, "routes")).toEqual(["change mqtt: tcp 1883 cidrs from 192.0.2.0/24 to 0.0.0.0/0"]);
   expect(itemsOf(plan, "services")).toEqual(["check mqtt: new routes; running tasks continue"]);
 });
 

@@ -178,7 +178,11 @@ describe("cdktf-mesos-tools reach", () => {
     spawnSync(process.execPath, [COMMAND, "reach", ...args], { cwd: project, encoding: "utf8" });
 
   it("lists the tasks of a stack's cluster, also in its page, unless none is protected", () => {
-    const list = `${LIST.join("\n")}\n`;
+    const ways = [
+      "cluster demo: the ways from outside",
+      "proxy: host port tcp 8080: open to EVERYONE (0.0.0.0/0, ::/0) if the cluster admits them",
+    ];
+    const list = `${[...ways, ...LIST].join("\n")}\n`;
 
     expect(reach("cdktf.out/stacks/data")).toMatchObject({ status: 0, stdout: list });
     expect(readFileSync(join(outdir, "stacks/data/reachability.md"), "utf8")).toContain(list);
@@ -188,6 +192,9 @@ describe("cdktf-mesos-tools reach", () => {
   it.each([
     ["--from web --to db", 0, "tcp 5432 is allowed"],
     ["--from web --to db:5432/udp", 1, "protocol: PortProtocol.UDP, inOtherStack: true"],
+    ["--from outside --to proxy:8080", 0, "proxy: host port tcp 8080: open to"],
+    ["--from outside --to db", 1, "db: no route, published port or host port leads to it"],
+    ["--to proxy", 0, "proxy: host port tcp 8080: open to"],
     ["--tasks", 0, "task bare: not protected"],
     ["--from web --to bare", 1, "web and bare are on different clusters"],
     ["--from web --to db:70000", 1, "with a port from 1 to 65535"],

@@ -1,6 +1,6 @@
 import { TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
-import type { Way } from "../../../contracts/exposure";
+import type { SharedWay, Way } from "../../../contracts/exposure";
 import type { DeclaredTasks } from "../../workloads/deployment/declared-tasks";
 import type { Routers } from "../routes/routers";
 import {
@@ -12,6 +12,7 @@ import {
   routerIngress,
   withoutTokens,
 } from "./ingress";
+import { sharedWays } from "./shared-ways";
 import { type OwnProxy, waysTo } from "./ways";
 
 /** Properties for `Exposure`. */
@@ -52,6 +53,12 @@ export class Exposure {
       publishedPort: (cidrs) => routerIngress(cidrs, routers),
       hostPort: (port) => routers && hostPortIngress(port, this.openings, lacksFirewall),
     });
+  }
+
+  /** The ways that the tasks of any stack can use; none on an imported cluster. */
+  public get sharedWays(): SharedWay[] {
+    const { routers, lacksFirewall } = this.props;
+    return sharedWays(routers?.options && this.routeAccess, this.openings, lacksFirewall);
   }
 
   /** The access to the routes, for other stacks and projects. */

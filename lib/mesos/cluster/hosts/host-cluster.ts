@@ -211,7 +211,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const both = this.masters.filter((master) => this.agents.includes(master)).length;
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
-      openPorts: this.#open,
+      hasOwnHosts: true,
       lacksFirewall: props.firewall === false,
       hosts: this.masters,
       ssh: this.#plan.ssh,

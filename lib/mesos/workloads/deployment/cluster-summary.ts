@@ -12,7 +12,7 @@ export function clusterSummary(
   masters: number,
   pool: AgentPool,
   tasks: readonly TaskSettings[],
-): Omit<ClusterSummary, "ways"> {
+): Omit<ClusterSummary, "ways" | "sharedWays"> {
   const both = pool.masters?.count ?? 0;
   const ungrouped = both > 0 && both < masters ? { ...pool, count: both + (pool.count ?? 0) } : pool;
   return {

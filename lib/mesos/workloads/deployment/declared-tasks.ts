@@ -58,6 +58,11 @@ export class DeclaredTasks {
     return this.tasks.map(({ spec }) => spec);
   }
 
+  /** The construct path of a declared service. */
+  public pathOf(taskName: string): string {
+    return (this.tasks.find(({ spec }) => spec.taskName === taskName) as Declared).path;
+  }
+
   /** Whether any service or job has the property `dependsOn`. */
   public get hasDependsOn(): boolean {
     return [...this.tasks, ...this.jobs].some(({ spec }) => spec.dependsOn?.length);

@@ -2,7 +2,6 @@ import { type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import type { TerraformData } from "../../../private/terraform-data";
 import { type ClusterOutputProps } from "./cluster-output";
-import type { OpenPort } from "../../../contracts/ports";
 import type { Outbound } from "../../access/firewall/outbound";
 import type { Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
@@ -77,8 +76,8 @@ export interface LauncherProps extends SharedCluster {
   readonly outbound?: () => Outbound;
   /** Set for hosts with `firewall: false`. */
   readonly lacksFirewall?: boolean;
-  /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
-  readonly openPorts?: readonly OpenPort[];
+  /** Set for hosts of your own. */
+  readonly hasOwnHosts?: true;
   /** Data for the output, which only a cluster that creates its machines has. */
   readonly machines?: Pick<ClusterOutputProps, "agents" | "addresses" | "outdated" | "rebootHours">;
   /** Data for the output, from the project that creates the cluster. */

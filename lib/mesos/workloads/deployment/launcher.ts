@@ -15,6 +15,7 @@ import { FolderImages } from "./folder-images";
 import { ImageFolder } from "../images/task-image";
 import { Preparations, StartOrder } from "./preparations";
 import { Exposure } from "../../access/exposure/exposure";
+import { recordExposure } from "../../access/exposure/exposure-record";
 import { DeclaredRoutes } from "./declared-routes";
 import type { Entrance, Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
@@ -120,6 +121,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       forget,
     });
     this.files = new LauncherFiles(this, props);
+    recordExposure(this, this.exposure);
     // A comment: Terraform ignores it, and `cdktf-mesos-tools draw` and `reach` read it.
     new RawBlock(this, "Summary", () => ({ "//": { mesos: { [scope.node.path]: this.summary() } } }));
     const { hosts: masters, machines } = props;
@@ -133,13 +135,12 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 
   private summary(): ClusterSummary {
-    const { clusterName, hosts, agents, openPorts, routers } = this.props;
+    const { clusterName, hosts, agents, hasOwnHosts } = this.props;
     return {
       ...clusterSummary(clusterName, hosts.length, agents, this.tasks.specs),
       ways: this.exposure.ways,
-      routerCidrs: routers?.balancer?.proxies === undefined ? routers?.options?.cidrs : undefined,
-      ...(this.props.lacksFirewall && { lacksFirewall: true }),
-      open: openPorts?.map(({ port, cidrs }) => ({ port, cidrs })),
+      sharedWays: this.exposure.sharedWays,
+      hasOwnHosts,
     };
   }
 
