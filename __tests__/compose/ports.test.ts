@@ -44,13 +44,13 @@ function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, a
 }
 
 describe("portCidrs", () => {
-  it("opens the ports of a file beside its route, and adds no health check", () => {
+  it("opens the ports of a file that its route does not serve, and adds no health check", () => {
     const { open, ports, specs } = onHosts(ofCase("other-ports"), {
       services: { web: { routes: [{ port: 80 }] } },
     });
 
-    expect(open).toBe("8080:80/tcp 8081:80/tcp 7777:7777/udp");
-    expect(ports[1]).toMatchObject({ cidrs: MINE, keepClientAddress: true });
+    expect(open).toBe("8081:80/tcp 7777:7777/udp");
+    expect(ports[0]).toMatchObject({ cidrs: MINE, keepClientAddress: true });
     expect(specs[1]?.healthCheck).toBeUndefined();
   });
 
@@ -58,7 +58,8 @@ describe("portCidrs", () => {
     [{ portCidrs: undefined }, ""],
     [{ services: { web: { publishedPorts: [] } } }, ""],
     [{ services: { web: { routes: [{ port: 3000, cidrs: ["10.0.0.0/8"] }] } } }, ""],
-    [{ services: { web: { routes: [{ port: 3000, cidrs: MINE }] } } }, "3000:3000/tcp"],
+    [{ services: { web: { routes: [{ port: 3000, cidrs: MINE }] } } }, ""],
+    [{ services: { web: { routes: [{ port: 3001 }] } } }, "3000:3000/tcp"],
   ])("with %j opens '%s'", (props, open) => {
     expect(onHosts(ofCase("public-url-with-port"), props).open).toBe(open);
   });

@@ -1007,6 +1007,11 @@ export const TEXTS: Places<string> = {
     put: (stack, keyVersion) => router(stack, { keyVersion }),
     named: "router.keyVersion",
   },
+  "RouterOptions.routeCidrs": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) => router(stack, { routeCidrs: [cidr] }),
+    named: "router.routeCidrs",
+  },
   "RouterOptions.sharedAddress": {
     like: ["198.18.7.7"],
     put: (stack, sharedAddress) => router(stack, { sharedAddress }),
@@ -1111,6 +1116,11 @@ export const TEXTS: Places<string> = {
     like: ["to"],
     put: (stack, taskName) => linked(stack, taskName, 81),
     named: "links",
+  },
+  "TaskRoute.bypasses": {
+    like: ["blog.example.com/admin"],
+    put: (stack, name) => route(stack, { bypasses: [name] }),
+    named: "routes.bypasses",
   },
   "TaskRoute.cidrs": {
     like: ["198.18.7.0/24"],

@@ -24,29 +24,19 @@ export function portsLine({ ports }: ClusterPlan): string | undefined {
     : `portCidrs: myAddresses, // only these reach the file's ports; for everyone, write ["0.0.0.0/0"]`;
 }
 
-/** The property of a Compose application that keeps its routes private, although the router is open. */
-export function routesLine(plan: ClusterPlan): string | undefined {
-  if (plan.isPublic || (!plan.needsCertificates && plan.domain === undefined)) return undefined;
-  return `routeCidrs: ${ownNetworks(plan)}, // only these may use its routes; to let everyone in, remove this line`;
-}
-
-/** The source text that a domain adds to the route of the example. */
-function domainRoute(plan: ClusterPlan): { properties: string; comment: string } | undefined {
-  if (plan.domain === undefined) return undefined;
-  const host = `host: "${plan.domain}"`;
-  return plan.isPublic
-    ? { properties: host, comment: "// to limit who may open it, add cidrs" }
-    : { properties: `${host}, cidrs: ${ownNetworks(plan)}`, comment: "// to let everyone in, remove cidrs" };
-}
-
 function ownNetworks({ kind, ports, addresses = PLACEHOLDER }: ClusterPlan): string {
   return kind === "aws" || ports === "private" ? "myAddresses" : list(addresses);
 }
 
 function routerLine(plan: ClusterPlan, acmeEmail?: string): string {
   const email = acmeEmail === undefined ? "" : `, acmeEmail: ${JSON.stringify(acmeEmail)}`;
-  if (plan.domain !== undefined || (plan.needsCertificates && !plan.isPublic))
-    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // open for Let's Encrypt; only a route with cidrs, or its application's routeCidrs, is private`;
+  if (!plan.isPublic && (plan.domain !== undefined || plan.needsCertificates))
+    return [
+      "router: {",
+      `  cidrs: ["0.0.0.0/0"]${email}, // Let's Encrypt must reach it`,
+      `  routeCidrs: ${ownNetworks(plan)}, // only these may use the routes; to let everyone in, remove this line`,
+      "},",
+    ].join("\n  ");
   if (plan.isPublic)
     return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
   return `router: { cidrs: ${ownNetworks(plan)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;
@@ -117,9 +107,8 @@ export function exampleProgram(template: string, plan: ClusterPlan): string {
     /(?<=^const bucket = ".*-)0{8}/m,
     randomBytes(4).toString("hex"),
   );
-  const route = domainRoute(plan);
-  if (route === undefined) return program;
-  return program.replace(/(routes: \[\{ )(.*?)\/\/.*/, `$1${route.properties}, $2${route.comment}`);
+  if (plan.domain === undefined) return program;
+  return program.replace(/(routes: \[\{ )(.*?) *\/\/.*/, `$1host: "${plan.domain}", $2`);
 }
 
 /** Lowers the reservations of the tasks below their default, which stays their limit. One machine cannot spread replicas. */

@@ -3,7 +3,7 @@ import type { Inspection } from "../../lib/compose/inspection";
 import type { Remedy } from "../../lib/compose/remedies";
 import { printable } from "../../client/terminal/text";
 import type { ClusterPlan } from "./cluster-plan";
-import { portsLine, routesLine } from "./cluster-program";
+import { portsLine } from "./cluster-program";
 import { choicesFor } from "./service-flags";
 
 /** A Compose file for a new project. */
@@ -54,14 +54,14 @@ function applicationLines(source: ComposeSource, plan?: ClusterPlan): string[] {
   const additions = [...names].flatMap((name) =>
     member(name, optionLines(name, source, plan?.domain)).map((line) => `    ${line}`),
   );
-  const audiences = plan ? [routesLine(plan), portsLine(plan)] : [];
+  const ports = plan && portsLine(plan);
   return [
     'new ComposeApplication(stack, "Application", {',
     "  cluster,",
     `  applicationName: "${applicationName}",`,
     `  files: [${files.map((file) => JSON.stringify(file)).join(", ")}],`,
     ...(volumeGiB === undefined ? [] : [`  volume: ${volume},`]),
-    ...audiences.flatMap((line) => (line === undefined ? [] : `  ${line}`)),
+    ...(ports === undefined ? [] : [`  ${ports}`]),
     ...(additions.length === 0 ? [] : ["  services: {", ...additions, "  },"]),
     "});",
   ];

@@ -83,8 +83,7 @@ function workloadOf(compose: Inspection, options: ClusterOptions): Workload {
 function audience(plan: ClusterPlan, compose?: Inspection): string {
   if (compose && !compose.web && !compose.ports.ownProxy && routeLines(compose).length === 0)
     return `${compose.otherPages.length > 0 ? "No port was chosen as the web page" : "No port of the file looks like a web page"}, so there is no URL. To get one, give a service routes in main.ts, or create the project with ${pageFlags(compose)}.`;
-  const ofRoutes = compose ? "routeCidrs" : "the route's cidrs";
-  const property = plan.domain || plan.needsCertificates ? ofRoutes : "router.cidrs";
+  const property = plan.domain || plan.needsCertificates ? "router.routeCidrs" : "router.cidrs";
   if (!plan.isPublic && !plan.addresses?.includes("0.0.0.0/0"))
     return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit ${property} in main.ts.`;
   if (!compose) return "Everyone may open the page.";

@@ -143,8 +143,13 @@ function planWithPorts(
   found: Findings,
   { cluster, portCidrs: cidrs = [], routeCidrs }: ComposeApplicationProps,
 ): ServiceWithPorts[] {
-  const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers: Launcher.of(cluster).routers };
-  const planned = withinNetworks(planServices(read, settings, found), routeCidrs);
+  const { routers, exposure } = Launcher.of(cluster);
+  const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers };
+  const planned = withinNetworks(
+    planServices(read, settings, found),
+    routeCidrs,
+    exposure.shared?.routeCidrs,
+  );
   const services = withPorts(planned, read.tree, context);
   refuseHostNetwork(
     services.map(({ service }) => service),

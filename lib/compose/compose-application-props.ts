@@ -48,9 +48,10 @@ export interface ComposeApplicationProps {
   readonly portCidrs?: string[];
   /**
    * Networks that may use its routes, like `203.0.113.0/24`; other visitors get 403. They narrow the routes from the labels of a proxy, and
-   * are the default `cidrs` of those in `services`. Let's Encrypt still reaches the router.
+   * are the default `cidrs` of those in `services`. Let's Encrypt still reaches the router. Public routes of the stack's other tasks must
+   * then name their networks too.
    *
-   * @default - all that reach the routers
+   * @default - `routeCidrs` of the cluster's `router`
    */
   readonly routeCidrs?: string[];
   /**

@@ -17,6 +17,7 @@ import { volumeOf } from "./default-volume";
 import { startedBefore } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
 import type { ComposeService, Properties } from "./planning/service";
+import { ownProxyIn } from "./ports/served-ports";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
 import { serviceProps } from "./service-props";
@@ -75,6 +76,12 @@ export function declareApplication(
     // Others may have data in their containers.
     if (image?.paths.length === 0 && !image.isUnread) launcher.amendments.allowMoves(service.taskName);
     launcher.policies.setOrigin(service.taskName, originOf(planned));
+    launcher.exposure.services.set(service.taskName, {
+      proxy: ownProxyIn(planned, plan.services),
+      hasRoutesFromLabels: planned.routes.length > 0,
+      routeCidrs: props.routeCidrs,
+      formerRules: planned.formerRules,
+    });
     if (planned.isOffline) launcher.policies.setOffline(service.taskName);
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)

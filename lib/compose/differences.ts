@@ -22,7 +22,7 @@ export const DIFFERENCES = {
     instead: "Test a port with `nc -z` or `wget`.",
   },
   "closed-ports": {
-    here: "`ports` open only to `portCidrs` and over IPv4. Those of databases, debuggers and localhost stay closed.",
+    here: "`ports` open only to `portCidrs` and over IPv4. Those of databases, debuggers and localhost stay closed, and so do those that a route serves.",
     reason: "A server is on the internet.",
     instead: "Use the command `connect`, or the property `publishedPorts`.",
   },

@@ -3,7 +3,6 @@ import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { neededMiB } from "../mesos/workloads/task-properties/image-memory";
-import { isWebPort } from "../mesos/workloads/task-properties/published-port";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
@@ -143,7 +142,7 @@ function otherProfiles(first: ApplicationPlan, options: Options, outdir: string)
 
 function inspectionOf(plan: ApplicationPlan, isPublic: boolean, more: readonly Finding[]): Inspection {
   const { web, otherPages } = pagesOf(plan, isPublic);
-  const ports = portsBeside(web, plan);
+  const ports = portSummary(plan.services, web);
   // `ports` lists the closed ones.
   const findings = [...findingsWith(web, plan), ...more].filter(
     ({ level, path }) => level !== "decided" || path.at(-1) !== "ports",
@@ -201,17 +200,6 @@ function pagesOf({ services }: ApplicationPlan, isPublic: boolean): Pick<Inspect
     (options.routes ?? []).flatMap(({ port }) => (port === undefined ? [] : { service: name, port })),
   );
   return { web, otherPages: pages.filter((one) => one.service !== web?.service || one.port !== web.port) };
-}
-
-/** The route takes ports 80 and 443. */
-function portsBeside(web: WebPort | undefined, { services }: ApplicationPlan): PortSummary {
-  const summary = portSummary(services);
-  if (web === undefined) return summary;
-  const { open, closed } = portSummary(services, true);
-  const taken = [...summary.open, ...summary.closed]
-    .filter((one) => isWebPort(one) && !(one.service === web.service && one.taskPort === web.port))
-    .map((one) => ({ reason: "the cluster's router serves the routes there", ...one }));
-  return { open, closed: [...closed, ...taken] };
 }
 
 function dataOf({ mounts, imageVolumes }: PlannedService): PlannedService["mounts"] {

@@ -1,6 +1,7 @@
 import type { ComposeService } from "./planning/service";
 import { dangerOf, isCollector, isTool } from "./ports/known-programs";
 import type { ServiceWithPorts } from "./ports/planned-ports";
+import type { ServicePort } from "./ports/served-ports";
 import { ownProxyOf } from "./ports/summary";
 import { isEverywhere } from "./proxies/recognition";
 import type { Port } from "./reading/model";
@@ -21,10 +22,7 @@ const AIDE = /admin|mail|jaeger|zipkin|prometheus|grafana|minio|worker|socket|^d
 const API = /(?:^|[-_])(?:api|backend)(?:$|[-_])/;
 
 /** A port in a container that serves a web page. */
-export interface WebPort {
-  readonly service: string;
-  readonly port: number;
-}
+export type WebPort = ServicePort;
 
 /** The ports that may be the application's web page. */
 export interface Pages {

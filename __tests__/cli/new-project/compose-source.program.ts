@@ -18,7 +18,8 @@ const [ME, ALL] = ["198.51.100.4/32", "0.0.0.0/0"];
 const known = (name: string) => join(__dirname, "../../compose/cases", name);
 const written = (services: string) => writeProject({ "compose.yaml": `services: {${services}}` });
 
-async function create(folder: string, flags = "", ask?: Surroundings["ask"]) {
+/** @param added the code that the user adds to the program */
+async function create(folder: string, flags = "", ask?: Surroundings["ask"], added = "") {
   const args = `--host me@server.invalid --key /keys/first ${flags}`.trim().split(" ");
   const project = writeProject({});
   const lines: string[] = [];
@@ -28,13 +29,13 @@ async function create(folder: string, flags = "", ask?: Surroundings["ask"]) {
   writeTemplate(project, plan, { ...source, files: [folder] });
   const program = fs.readFileSync(join(project, "main.ts"), "utf8").replace(/^(?:import|app\.synth).*/gm, "");
   const names = { ...library, TerraformStack, App: App.bind(null, { outdir: join(project, "out") }) };
-  const run = new Function(...Object.keys(names), `${program} return cluster;`);
-  const { specs } = Launcher.of(run(...Object.values(names)));
+  const run = new Function(...Object.keys(names), `${program} ${added} return cluster;`);
+  const { specs, exposure } = Launcher.of(run(...Object.values(names)));
   return {
     output: [...lines, ...plan.notes, ...plan.todos].join("\n"),
     routes: specs.flatMap(({ taskName, routes }) => routes.map(({ port }) => `${taskName}:${port}`)),
-    router: /router: { cidrs: (.*?)[,\s]/.exec(program)?.[1],
-    visitors: specs.flatMap(({ routes }) => routes.map(({ cidrs }) => cidrs?.join())),
+    router: /router: {\s+cidrs: (.*?\])/.exec(program)?.[1],
+    visitors: exposure.ways.flatMap(({ kind, guards }) => (kind === "route" ? guards.cidrs?.join() : [])),
     ports: specs.flatMap(forwardings).map(({ port, protocol, cidrs }) => `${port}/${protocol} ${cidrs}`),
   };
 }
@@ -51,7 +52,7 @@ describe("the routes of a proxy's labels", () => {
   const SITES = [site("blog"), only("wide", "198.51.0.0/16"), only("other", "203.0.113.0/24")].join();
 
   it.each([
-    ["", [ME, ME, "0.0.0.0/32"], `Only ${ME} may open the page. To change that, edit routeCidrs`],
+    ["", [ME, ME, "0.0.0.0/32"], `Only ${ME} may open the page. To change that, edit router.routeCidrs`],
     ["--public", [undefined, "198.51.0.0/16", "203.0.113.0/24"], "everyone may open the page"],
   ])("get certificates, and with %j admit %j", async (flags, visitors, text) => {
     const result = await create(written(SITES), flags);
@@ -61,18 +62,20 @@ describe("the routes of a proxy's labels", () => {
   });
 });
 
-test("a page with a domain admits only the user", async () => {
-  const result = await create(known("public-url-with-port"), "--domain a.example.com");
+test("a page with a domain admits only the user, and so does a task that they add", async () => {
+  const task =
+    'new MesosTask(stack, "Wiki", { cluster, taskName: "wiki", image: "a:1", routes: [{ port: 80 }] });';
+  const result = await create(known("public-url-with-port"), "--domain a.example.com", undefined, task);
 
-  expect(result).toMatchObject({ router: `["${ALL}"]`, visitors: [ME] });
-  expect(result.output).toContain("edit routeCidrs");
+  expect(result).toMatchObject({ router: `["${ALL}"]`, visitors: [ME, ME] });
+  expect(result.output).toContain("edit router.routeCidrs");
 });
 
 describe("ports", () => {
   it.each([
-    ["other-ports", "", [`8080/tcp ${ME}`, `8081/tcp ${ME}`, `7777/udp ${ME}`], 1, "\n  voice 7777/udp"],
-    ["public-url-with-port", "--public", [`3000/tcp ${ALL}`], 1, "open to everyone"],
-    ["public-url-with-port", "--domain a.example.com", [`3000/tcp ${ME}`], 1, `open only to ${ME}`],
+    ["other-ports", "", [`8081/tcp ${ME}`, `7777/udp ${ME}`], 1, "\n  voice 7777/udp"],
+    ["public-url-with-port", "--public", [], 1, "web 3000, because a route serves it"],
+    ["other-ports", "--domain a.example.com", [`8081/tcp ${ME}`, `7777/udp ${ME}`], 1, `open only to ${ME}`],
     ["own-https", "", [`80/tcp ${ME}`, `443/tcp ${ME}`], 0, "as --public does"],
     [
       "own-https",

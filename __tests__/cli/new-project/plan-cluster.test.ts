@@ -229,11 +229,11 @@ describe("new --domain", () => {
       const program = await programFor([...DOMAIN, ...options], application);
       const { notes, todos } = await planFor([...DOMAIN, ...options], application);
 
-      expect(program).toContain('router: { cidrs: ["0.0.0.0/0"] }');
-      expect(program).toContain(`routes: [{ host: "blog.example.com", ${application ? "" : cidrs}port: `);
-      expect(/routeCidrs: (.*?, )/.exec(program)?.[1] ?? "").toBe(
-        application ? cidrs.replace("cidrs: ", "") : "",
-      );
+      const router = /router: \{[^}]*/.exec(program)?.[0] ?? "";
+      expect(router).toContain('cidrs: ["0.0.0.0/0"');
+      // On the router, they also cover the tasks that the user adds.
+      expect(/routeCidrs: (.*?, )/.exec(router)?.[1] ?? "").toBe(cidrs.replace("cidrs: ", ""));
+      expect(program).toContain('routes: [{ host: "blog.example.com", port: ');
       expect([...notes, ...todos].join()).toContain(advice);
     }
   });

@@ -399,7 +399,7 @@ describe("an application with labels", () => {
     const inspection = inspect(file({ proxy, web: { ...app(RULE, TLS), ports: ["3000:3000"] } }));
     expect(reportLines(inspection, ["."])).toContain(`  ${SERVED}`);
     const program = await programFor([], inspection);
-    expect(program).toContain('router: { cidrs: ["0.0.0.0/0"], acmeEmail: "a@example.com" }');
+    expect(program).toContain('cidrs: ["0.0.0.0/0"], acmeEmail: "a@example.com",');
     expect(program).not.toContain("routes:");
   });
 });

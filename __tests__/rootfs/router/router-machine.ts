@@ -76,7 +76,11 @@ export class RouterMachine extends Sandbox {
    * @param tokens the values that Terraform would put in
    */
   accept(task: string, routes: TaskRoute[], others = "", tokens: Record<string, string> = {}): Promise<Run> {
-    const spec = { routes, replicas: 2 } as TaskSettings;
+    return this.acceptTask({ taskName: task, routes, replicas: 2 } as TaskSettings, others, tokens);
+  }
+
+  /** The same for the routes and published ports of a task. */
+  acceptTask(spec: TaskSettings, others = "", tokens: Record<string, string> = {}): Promise<Run> {
     const secrets = Object.entries(routeSecrets(spec)).map(([name, { _value = "" }]) => [
       name,
       Buffer.from(tokens[_value] ?? _value).toString("base64"),
@@ -87,7 +91,7 @@ export class RouterMachine extends Sandbox {
       others,
     ];
     const [upload, secret, input] = files.map((text, at) => this.write(`upload-${this.scripts}/${at}`, text));
-    return this.begin(`accept-routes ${task} '${upload}' '${secret}' <'${input}'`).ended;
+    return this.begin(`accept-routes ${spec.taskName} '${upload}' '${secret}' <'${input}'`).ended;
   }
 }
 

@@ -3,7 +3,6 @@ import type { Routers } from "../../mesos/access/routes/routers";
 import { DNS_PORT } from "../../contracts/ports";
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
 import { purposeOf } from "../../mesos/workloads/task-properties/published-port-checks";
-import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import { isLoopback } from "../planning/local-urls";
 import type { PlannedService } from "../planning/plan";
 import { isEverywhere } from "../proxies/recognition";
@@ -15,6 +14,8 @@ export interface PortContext {
   readonly cidrs: readonly string[];
   /** Whether any service of the application has a route. */
   readonly hasRoutes: boolean;
+  /** The reason why visitors should reach a TCP port of a service by another way, if there is one. */
+  readonly whyServed: (planned: PlannedService, port: number) => string | undefined;
   readonly isOnAws: boolean;
   readonly routers?: Routers;
 }
@@ -27,7 +28,12 @@ export interface Closure {
   readonly fix?: string;
   /** Whether the file binds it to one address. The command `new` warns if its route opens such a port. */
   readonly isBound?: boolean;
+  /** Whether visitors reach it by another way. */
+  readonly isServed?: boolean;
 }
+
+/** The reason for ports 80 and 443 beside routes. */
+export const ROUTER_THERE = "the cluster's router serves the routes there";
 
 const EVERYONE = "0.0.0.0/0";
 
@@ -46,34 +52,19 @@ export function closureOf(planned: PlannedService, port: Port, context: PortCont
   if (!isEverywhere(address)) return { reason: "the file publishes it on one address only", isBound: true };
   if (hostPortOf(port) === 0) return { reason: "the file gives it no fixed port of the host" };
   if (protocol !== "tcp" && protocol !== "udp") return { reason: "only TCP and UDP can be published" };
-  if (protocol === "tcp" && isGuarded(planned, target, context.cidrs))
-    return { reason: "it would bypass the password or the cidrs of a route" };
   const taken = takenBy(hostPortOf(port), protocol, context);
-  if (taken || !context.cidrs.includes(EVERYONE) || !isTool(planned.service, port)) return taken;
+  if (taken !== undefined) return taken;
+  const served = protocol === "tcp" ? context.whyServed(planned, target) : undefined;
+  if (served !== undefined) return { reason: served, isServed: true };
+  if (!context.cidrs.includes(EVERYONE) || !isTool(planned.service, port)) return undefined;
   return {
     reason: "it is for administrators, and portCidrs admits everyone",
     fix: "publish it on 127.0.0.1 and use the command connect, or give the service publishedPorts",
   };
 }
 
-/** A file may publish a port beside its proxy's login on purpose, but hardly for everyone. */
-function isGuarded(
-  { service, routes }: PlannedService,
-  target: number,
-  networks: readonly string[],
-): boolean {
-  const fromLabels: TaskRoute[] = networks.includes(EVERYONE) ? routes.map(({ route }) => route) : [];
-  return (service.options.routes ?? fromLabels).some(
-    ({ port = target, password, htpasswd, cidrs = networks }) => {
-      const admitsAll = cidrs.includes(EVERYONE) || networks.every((one) => cidrs.includes(one));
-      return port === target && ((password ?? htpasswd) !== undefined || !admitsAll);
-    },
-  );
-}
-
 function takenBy(port: number, protocol: string, context: PortContext): Closure | undefined {
-  if (isWebPort({ port }))
-    return context.hasRoutes ? { reason: "the cluster's router serves the routes there" } : undefined;
+  if (isWebPort({ port })) return context.hasRoutes ? { reason: ROUTER_THERE } : undefined;
   if (port === DNS_PORT && context.isOnAws)
     return {
       reason: "the agents have a name server there",

@@ -11,6 +11,7 @@ import type { PlannedService } from "../planning/plan";
 import type { Tree } from "../reading/tree";
 import { type Closure, closureOf, hostPortOf, type PortContext } from "./closed-ports";
 import { type ProxySettings, proxySettingsOf } from "./proxy-settings";
+import { hasRoutes, servedPorts, type ServiceWithProxy } from "./served-ports";
 
 /** A port that a file publishes. */
 export interface PlannedPort {
@@ -22,29 +23,28 @@ export interface PlannedPort {
 }
 
 /** A service with the plan for its ports. */
-export interface ServiceWithPorts extends PlannedService {
+export interface ServiceWithPorts extends ServiceWithProxy {
   /** Empty without `portCidrs`, or if `publishedPorts` replace them. */
   readonly filePorts?: readonly PlannedPort[];
-  readonly proxy?: ProxySettings;
-}
-
-/** Whether a service has routes, from its properties or from its labels. */
-export function hasRoutes({ service, routes }: PlannedService): boolean {
-  return (service.options.routes ?? routes).length > 0;
 }
 
 /** Gives the services `publishedPorts` for the ports that open. */
 export function withPorts(
   services: readonly PlannedService[],
   project: Tree,
-  settings: Omit<PortContext, "hasRoutes">,
+  settings: Omit<PortContext, "hasRoutes" | "whyServed">,
 ): ServiceWithPorts[] {
-  const context = { ...settings, hasRoutes: services.some(hasRoutes) };
+  const isReached = (planned: PlannedService): boolean =>
+    !planned.isJob && Boolean(planned.service.keys.ports?.length || hasRoutes(planned));
+  const all = services.map((one) => ({
+    ...one,
+    proxy: isReached(one) ? proxySettingsOf(one.service, project) : undefined,
+  }));
+  const context = { ...settings, hasRoutes: services.some(hasRoutes), whyServed: servedPorts(all) };
   const taken = new Set(services.flatMap(({ service }) => forwardings(service.options)).map(keyOf));
-  return services.map((planned) => {
-    const { service, isJob, properties } = planned;
-    if (isJob || !(service.keys.ports?.length || hasRoutes(planned))) return planned;
-    const proxy = proxySettingsOf(service, project);
+  return all.map((planned) => {
+    const { service, proxy, properties } = planned;
+    if (!isReached(planned)) return planned;
     const opens = context.cidrs.length > 0 && service.options.publishedPorts === undefined;
     const filePorts = opens ? portsOf(planned, context, taken) : [];
     for (const port of filePorts) if (!port.closure) taken.add(keyOf(port));
@@ -56,7 +56,7 @@ export function withPorts(
       publishedPorts,
       ...(!hasRoutes(planned) && { drainSec: 0 }),
     };
-    return { ...planned, filePorts, proxy, properties: { ...properties, ...added } };
+    return { ...planned, filePorts, properties: { ...properties, ...added } };
   });
 }
 

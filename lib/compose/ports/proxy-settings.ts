@@ -3,7 +3,7 @@ import { hasPublicName } from "../../mesos/workloads/task-properties/task-route"
 import type { ComposeService } from "../planning/service";
 import { imageWithFiles } from "../proxies/built-proxy";
 import { MountedFiles } from "../proxies/mounted-files";
-import { Refusal } from "../proxies/settings";
+import { unlessRefused } from "../proxies/settings";
 import type { Project } from "../reading/model";
 import { entriesOf, find, plain, type Tree } from "../reading/tree";
 
@@ -20,6 +20,10 @@ export interface ProxySettings {
   readonly sites: readonly ProxySite[];
   /** Whether it admits or limits visitors by their addresses. */
   readonly hasAddressRules: boolean;
+  /** Whether it asks for a login anywhere. */
+  readonly hasLogin: boolean;
+  /** The `NAME:PORT` of each address in its settings, in lower case. Some are those of services to which it passes requests. */
+  readonly addresses: ReadonlySet<string>;
   /** Whether it admits private addresses, and does not read the visitor's address from a header. */
   readonly admitsRouter: boolean;
   /** Whether it orders certificates for which the authority must connect to it. */
@@ -41,6 +45,11 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
 const SETTINGS_FILE = /caddyfile[^/]*$|\.(?:caddy|conf|cfg|template|json|ya?ml|toml)$|\/sites-\w+\//i;
 const ADDRESS_RULE =
   /\b(?:remote_ip|client_ip|limit_(?:req|conn)_zone|require ip|ip(?:allow|white)list)\b|\b(?:allow|deny|src)[ \t]{1,20}[\da-f]{0,4}[.:]/i;
+const LOGIN =
+  /\b(?:basic_?auth|forward_?auth|auth_(?:basic|request)(?![\w]|[ \t]{1,20}off)|http-request auth|authtype|ssl_verify_client on)/i;
+/** A name with a port, or one that has port 80 because it follows a scheme or a directive that passes requests on. */
+const ADDRESS =
+  /(?<![\w.-])([a-z][\w.-]{0,252}):(\d{1,5})\b|(?:http:\/\/|\b(?:reverse_proxy(?: [/@*]\S{0,200})?|server|--to)[ \t=]{1,20})([a-z][\w.-]{0,252})(?![\w.:-])/gi;
 const PRIVATE_RULE =
   /\b(?:allow|src|remote_ip|client_ip|require ip)\b[^\n;]{0,200}[ \t](?:private_ranges|10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.)/i;
 /** Settings that only write an address into a log or a header: statements of nginx, lines of the others, and the fields of Caddy's log filter. */
@@ -80,6 +89,8 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
     program,
     sites: sites.filter(({ host }) => HOST.test(host) && !host.endsWith(".localhost")).slice(0, MOST_SITES),
     hasAddressRules: ADDRESS_RULE.test(rules),
+    hasLogin: LOGIN.test(all),
+    addresses: addressesIn(all),
     admitsRouter: PRIVATE_RULE.test(rules) && !READS_HEADER.test(rules),
     isUnread: text.trim() === "" && sites.length === 0,
     needsChallenge:
@@ -88,6 +99,11 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
         : /acme-challenge|(?:http|tls)challenge|\bacme_issuer\b|\bMDomain\b/i.test(all) ||
           ORDERS_CERTIFICATES.test(service.keys.image ?? ""),
   };
+}
+
+function addressesIn(text: string): Set<string> {
+  const found = [...text.matchAll(ADDRESS)].map(([, name, port = 80, bare]) => `${name ?? bare}:${port}`);
+  return new Set(found.map((one) => one.toLowerCase()));
 }
 
 function programOf({ keys, name }: ComposeService): string | undefined {
@@ -108,20 +124,11 @@ function writtenText(tree: Tree | undefined): string {
 function filesOf(service: ComposeService, project: Tree, program: string, command: string): string {
   const files = new MountedFiles([service], project, plain(project) as Project);
   const named = /\s(?:--config|-c|-f)[ =](\/\S+)/.exec(command)?.slice(1) ?? [];
-  const usual = (FOLDERS[program] ?? []).flatMap((folder) => ifReadable(() => files.names(folder)) ?? []);
+  const usual = (FOLDERS[program] ?? []).flatMap((folder) => unlessRefused(() => files.names(folder)) ?? []);
   return [...new Set([...named, ...usual.filter((path) => SETTINGS_FILE.test(path))])]
-    .flatMap((path) => ifReadable(() => files.read(path)) ?? [])
+    .flatMap((path) => unlessRefused(() => files.read(path)) ?? [])
     .map(({ text, tree }) => (tree.value === null ? text : writtenText(tree)))
     .join("\n");
-}
-
-function ifReadable<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof Refusal) return undefined;
-    throw error;
-  }
 }
 
 /** Addresses come before the outermost blocks. A file with one site may leave its braces out. */

@@ -1,6 +1,8 @@
 /** The plan for the ports of an application, for the commands `new` and `compose`. */
 import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
-import { hasRoutes, type PlannedPort, type ServiceWithPorts } from "./planned-ports";
+import { ROUTER_THERE } from "./closed-ports";
+import type { PlannedPort, ServiceWithPorts } from "./planned-ports";
+import { hasRoutes, servedPorts, type ServicePort } from "./served-ports";
 
 /** A port that a service publishes in its file. */
 export interface ListedPort extends Omit<PlannedPort, "closure"> {
@@ -26,17 +28,28 @@ export interface PortSummary {
   readonly ownProxy?: OwnProxy;
 }
 
-/** @param getsRoute whether a route will be added, which takes ports 80 and 443 */
-export function portSummary(services: readonly ServiceWithPorts[], getsRoute = false): PortSummary {
-  const all = services
-    .flatMap(({ service, filePorts = [] }) => filePorts.map((port) => ({ service: service.name, ...port })))
-    .filter((port) => !getsRoute || !isWebPort(port));
+/** @param page the port to which a route will be added, which takes ports 80 and 443 */
+export function portSummary(services: readonly ServiceWithPorts[], page?: ServicePort): PortSummary {
+  const whyServed = servedPorts(services, page);
+  const all = services.flatMap((planned) =>
+    (planned.filePorts ?? []).flatMap(({ closure, ...port }) => {
+      const [service, isTaken] = [planned.service.name, page !== undefined && isWebPort(port)];
+      if (isTaken && service === page?.service && port.taskPort === page.port) return [];
+      const served = port.protocol === "tcp" ? whyServed(planned, port.taskPort) : undefined;
+      return {
+        service,
+        ...port,
+        reason: closure?.reason ?? (isTaken ? ROUTER_THERE : served),
+        isBound: closure?.isBound,
+      };
+    }),
+  );
   return {
-    open: all.flatMap(({ closure, ...port }) => (closure ? [] : port)),
-    closed: all.flatMap(({ closure, ...port }) =>
-      closure ? { ...port, reason: closure.reason, isBound: closure.isBound } : [],
+    open: all.flatMap(({ reason, service, port, taskPort, protocol }) =>
+      reason ? [] : { service, port, taskPort, protocol },
     ),
-    ownProxy: getsRoute ? undefined : ownProxyOf(services),
+    closed: all.flatMap(({ reason, ...port }) => (reason ? { ...port, reason } : [])),
+    ownProxy: page ? undefined : ownProxyOf(services),
   };
 }
 

@@ -6,6 +6,8 @@ import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { find, plain } from "../reading/tree";
+import type { FormerRule } from "../../mesos/access/exposure/ways";
+import { formerNginxRules, type ServiceRule } from "./former-rules";
 import { checkLabels, labelsInFiles, reportOtherLabels, writtenLabels } from "./labels";
 import { MountedFiles } from "./mounted-files";
 import { readNginxProxy, virtualHostOf } from "./nginx/virtual-hosts";
@@ -13,12 +15,15 @@ import { type PlannedRoute, plannedRoutes } from "./planned-routes";
 import type { ProxyRule, ReadProxy, Surroundings } from "./proxy-rule";
 import { reportProxyUsers } from "./proxy-users";
 import { mayBeProxy, proxiesAmong, type Proxy, reaches } from "./recognition";
-import { isWritten, Refusal, type Setting, Settings, variablesOf } from "./settings";
+import { isWritten, Refusal, type Setting, Settings, unlessRefused, variablesOf } from "./settings";
+import { formerTraefikRules } from "./traefik/former-routers";
 import { readTraefik, traefikRuleOf } from "./traefik/routers";
 
 /** The routes of one service. */
 export interface ServiceRoutes {
   readonly routes: readonly PlannedRoute[];
+  /** The rules that the proxy has for it, if routes of its own replace them. */
+  readonly formerRules: readonly FormerRule[];
   /** The proxy's mail address for certificates, unless it comes from a variable. */
   readonly acmeEmail?: string;
 }
@@ -30,6 +35,7 @@ export type ImagePorts = (service: ComposeService) => {
 };
 
 const READERS = { traefik: readTraefik, nginx: readNginxProxy };
+const FORMER_READERS = { traefik: formerTraefikRules, nginx: formerNginxRules };
 const KINDS = ["traefik", "nginx"] as const;
 
 /** The proxies of an application, in its files or outside them. */
@@ -97,7 +103,9 @@ export class Proxies {
       email && isWritten(email.value, email) && /^[\w.+-]{1,64}@[a-z\d.-]{1,253}$/i.test(email.value);
     // A route must belong to a task, even if it only redirects.
     const first = planned.find(({ service }) => service !== undefined)?.service ?? open[0];
+    const former = KINDS.flatMap((kind) => this.readFormer(kind, tasks, imagePorts));
     return (service) => ({
+      formerRules: former.filter((rule) => rule.service === service),
       routes: this.isRefused ? [] : planned.filter((one) => (one.service ?? first) === service),
       acmeEmail: isUsable ? email.value : undefined,
     });
@@ -149,6 +157,24 @@ export class Proxies {
     if (own.length > 0) return own.flatMap((proxy) => read(open, proxy));
     const served = [...asking].filter(([service, origin]) => this.hasOutsideProxy(kind, service, origin));
     return served.length === 0 ? [] : read(served.map(([service]) => service));
+  }
+
+  /** Labels count without a proxy in the file too, because the user may have left it out, or run it elsewhere. */
+  private readFormer(
+    kind: Proxy["kind"],
+    tasks: readonly ComposeService[],
+    imagePorts: ImagePorts,
+  ): ServiceRule[] {
+    const routed = tasks.filter(({ options }) => options.routes !== undefined);
+    if (routed.length === 0) return [];
+    const own = this.proxies.filter((one) => one.kind === kind);
+    return (own.length > 0 ? own : [undefined]).flatMap((proxy) =>
+      FORMER_READERS[kind]({
+        ...this.surroundings(routed, imagePorts, proxy),
+        report: () => undefined,
+        attempt: (_, step) => unlessRefused(step),
+      }),
+    );
   }
 
   /** Without a sign of a proxy, the settings may be for a profile that is not active, or for the application itself, as in Pi-hole. */

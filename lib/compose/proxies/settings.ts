@@ -25,11 +25,34 @@ export class Refusal extends Error {
   }
 }
 
+/** The result of a step, or its refusal. */
+export function orRefusal<Result>(step: () => Result): Result | Refusal {
+  try {
+    return step();
+  } catch (error) {
+    if (error instanceof Refusal) return error;
+    throw error;
+  }
+}
+
+/** The result of a step; undefined if it is refused. */
+export function unlessRefused<Result>(step: () => Result): Result | undefined {
+  const result = orRefusal(step);
+  return result instanceof Refusal ? undefined : result;
+}
+
 /** The fix for most refusals. */
 export const OWN_ROUTES = "give the service the property routes instead";
 
 /** The fix for a login that the routers cannot carry out. */
 export const OWN_LOGIN = "give the service the property routes, with password, htpasswd or cidrs";
+
+/** The refusal of a setting that may keep visitors out. Routes of the user's own must then do that. */
+export class GuardRefusal extends Refusal {
+  constructor(setting: Setting, message: string) {
+    super(setting, message, "routes");
+  }
+}
 
 /** A refusal that ends with the usual fix. */
 export function orRoutes(setting: Setting, text: string, fix = OWN_ROUTES): Refusal {
@@ -37,7 +60,9 @@ export function orRoutes(setting: Setting, text: string, fix = OWN_ROUTES): Refu
 }
 
 /** The same for a login. */
-export const orLogin = (setting: Setting, text: string) => orRoutes(setting, text, OWN_LOGIN);
+export function orLogin(setting: Setting, text: string): Refusal {
+  return new GuardRefusal(setting, `${text}, or ${OWN_LOGIN}`);
+}
 
 /** Settings by their keys, whose case does not count. A later one replaces an earlier one. */
 export class Settings {

@@ -55,14 +55,23 @@ export function withDefaultNetworks(options: Options, networks: string[] | undef
   return Object.fromEntries(entries);
 }
 
-/** Narrows the routes from a proxy's settings. A visitor must be in the networks, and in those that the proxy allows. */
-export function withinNetworks(services: PlannedService[], networks: string[] | undefined): PlannedService[] {
-  if (networks === undefined) return services;
+/**
+ * Narrows the routes from a proxy's settings. A visitor must be in the networks, and in those that the proxy allows.
+ *
+ * @param ofRouter `router.routeCidrs`, which the routers themselves apply to the routes without networks
+ */
+export function withinNetworks(
+  services: PlannedService[],
+  networks: string[] | undefined,
+  ofRouter: readonly string[] | undefined,
+): PlannedService[] {
+  const within = networks ?? ofRouter;
+  if (within === undefined) return services;
   return services.map((service) => ({
     ...service,
     routes: service.routes.map((planned) => {
-      const common = planned.route.cidrs ? commonNetworks(planned.route.cidrs, networks) : networks;
-      return { ...planned, route: { ...planned.route, cidrs: common.length > 0 ? common : NOBODY } };
+      const cidrs = planned.route.cidrs ? commonNetworks(planned.route.cidrs, within) : networks;
+      return { ...planned, route: { ...planned.route, cidrs: cidrs?.length === 0 ? NOBODY : cidrs } };
     }),
   }));
 }

@@ -3,7 +3,7 @@ import { headersProblem } from "../../../mesos/workloads/task-properties/route-c
 import { brokenRule } from "../../../mesos/workloads/task-properties/route-checks";
 import type { MountedFile } from "../mounted-files";
 import type { Answer } from "../proxy-rule";
-import { OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";
+import { GuardRefusal, OWN_LOGIN, type Setting, settingOf } from "../settings";
 import { networksFrom } from "../values";
 
 /** Sizes, timeouts and logs, for which the routers have their own generous values. */
@@ -48,10 +48,9 @@ export function withDirectives(before: Answer, file: MountedFile, ignore: (origi
         taskPath: undefined,
       };
     else
-      throw new Refusal(
+      throw new GuardRefusal(
         origin,
         `the cluster's router cannot carry out this directive of nginx; remove it, or ${OWN_LOGIN} if it needs them`,
-        "routes",
       );
   }
   return answer;

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { MountedFile } from "../mounted-files";
 import type { Answer, Surroundings } from "../proxy-rule";
-import { orLogin, OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";
+import { orLogin, GuardRefusal, OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";
 import { networksFrom, usersFrom } from "../values";
 import { withDirectives } from "./directives";
 
@@ -51,10 +51,9 @@ export class HostFiles {
     this.byName = new Map(all.map((file) => [file.path.slice(ROOT.length + 1).toLowerCase(), file]));
     const [authority] = files.names(`${ROOT}/certs`).filter((path) => /[/.]ca\.crt$/.test(path));
     if (authority !== undefined)
-      throw new Refusal(
+      throw new GuardRefusal(
         files.originOf(authority) as Setting,
         `its ca.crt asks for client certificates, which the cluster's router does not check; ${OWN_LOGIN}`,
-        "routes",
       );
   }
 

@@ -10,6 +10,7 @@ import {
   flattened,
   listOf,
   orRoutes,
+  GuardRefusal,
   OWN_LOGIN,
   Refusal,
   type Setting,
@@ -156,7 +157,7 @@ function locationsOf(service: ComposeService, around: Surroundings): Location[] 
   if (origin === undefined) return [];
   const clients = around.labelsOf(service).find(/nginx-proxy\.ssl_verify_client$/);
   if (clients !== undefined && clients.value !== "off")
-    throw new Refusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`, "routes");
+    throw new GuardRefusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`);
   const own = new Settings(
     variables.all
       .filter(({ key }) => key.startsWith("VIRTUAL_"))

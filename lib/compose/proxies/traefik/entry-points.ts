@@ -1,7 +1,7 @@
 /** Finds out who reaches a router of Traefik, and by which protocol. */
 import type { ComposeService } from "../../planning/service";
 import { isEverywhere, publicPorts } from "../recognition";
-import { orLogin, orRoutes, OWN_LOGIN, Refusal, type Setting, Settings } from "../settings";
+import { orLogin, orRoutes, GuardRefusal, OWN_LOGIN, Refusal, type Setting, Settings } from "../settings";
 import type { Configuration } from "./configuration";
 
 /** A protocol by which everybody reaches a router. */
@@ -102,10 +102,9 @@ export class EntryPoints {
     this.checkTls(router.get("tls.options"));
     if (isSecure || names.length === 0 || names.some((name) => PLAIN_NAME.test(name)))
       return [{ hasTls: router.has("tls") || (isSecure && router.flag("tls") !== false), middlewares: [] }];
-    throw new Refusal(
+    throw new GuardRefusal(
       router.get("entrypoints") as Setting,
       `the proxy is not in the file, and this entry point may be private; if it is public, write web or websecure, or else ${OWN_LOGIN}`,
-      "routes",
     );
   }
 
@@ -119,11 +118,7 @@ export class EntryPoints {
       );
     const clients = options?.find(/^clientauth\./);
     if (clients !== undefined && options?.get("clientauth.clientauthtype")?.value !== "NoClientCert")
-      throw new Refusal(
-        clients,
-        `the cluster's router checks no client certificates; ${OWN_LOGIN}`,
-        "routes",
-      );
+      throw new GuardRefusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`);
   }
 }
 

@@ -111,6 +111,11 @@ function refuseAfterChange(origin: Setting, { taskPath }: Answer): void {
     throw orRoutes(origin, "it follows a middleware that changes the path; put it before that one");
 }
 
+/** Whether a kind of middleware may ask for a login. */
+export function mayBeLogin(kind: string): boolean {
+  return /auth|plugin|cert/.test(kind);
+}
+
 /** @throws Refusal if the routers have nothing like this middleware */
 export function middlewareOf({ kind, origin }: Step): Middleware {
   const found = own(MIDDLEWARES, kind);
@@ -122,7 +127,7 @@ export function middlewareOf({ kind, origin }: Step): Middleware {
     );
   throw new Refusal(
     origin,
-    /auth|plugin|cert/.test(kind)
+    mayBeLogin(kind)
       ? `the cluster's router cannot carry out this login or check, and without it the service would be open; use basicauth, or ${OWN_LOGIN}`
       : `the cluster's router has no such middleware; if the service can do without it, remove it from its router, or ${OWN_ROUTES}`,
     "routes",

@@ -3,6 +3,7 @@ import type { IConstruct } from "constructs";
 import type { SharedWay, Way } from "../../../contracts/exposure";
 import type { DeclaredTasks } from "../../workloads/deployment/declared-tasks";
 import type { Routers } from "../routes/routers";
+import { bypassProblems, type Checked, rivalProblems, unnamedAudienceProblems } from "./exposure-checks";
 import {
   hostPortIngress,
   listed,
@@ -13,7 +14,7 @@ import {
   withoutTokens,
 } from "./ingress";
 import { sharedWays } from "./shared-ways";
-import { type OwnProxy, waysTo } from "./ways";
+import { type FileService, waysTo } from "./ways";
 
 /** Properties for `Exposure`. */
 export interface ExposureProps {
@@ -27,15 +28,18 @@ export interface ExposureProps {
 
 /** Collects what a program opens on a cluster, and gives the ways to the tasks of one stack. Read it at synth, when all is declared. */
 export class Exposure {
-  /** By the names of their tasks. */
-  public readonly proxies = new Map<string, OwnProxy>();
+  /** The services of Compose files, by the names of their tasks. */
+  public readonly services = new Map<string, FileService>();
   private readonly openings: Opening[] = [];
 
   constructor(
     private readonly cluster: IConstruct,
     private readonly tasks: DeclaredTasks,
+    private readonly routes: Checked["routes"],
     private readonly props: ExposureProps,
-  ) {}
+  ) {
+    cluster.node.addValidation({ validate: () => this.problems() });
+  }
 
   /** Notes that a construct opens a port of the agents. */
   public open(scope: IConstruct, opening: Opening): void {
@@ -49,7 +53,7 @@ export class Exposure {
     const { routers, lacksFirewall } = this.props;
     return waysTo(this.tasks.specs, {
       routes: this.routeAccess,
-      proxies: this.proxies,
+      services: this.services,
       publishedPort: (cidrs) => routerIngress(cidrs, routers),
       hostPort: (port) => routers && hostPortIngress(port, this.openings, lacksFirewall),
     });
@@ -71,6 +75,12 @@ export class Exposure {
         routeCidrs: access.routeCidrs && withoutTokens(access.routeCidrs),
       }
     );
+  }
+
+  private problems(): string[] {
+    const { ways, routes, routeAccess: access, services } = this;
+    const checked = { ways, routes, access, services };
+    return [...rivalProblems(checked), ...bypassProblems(checked), ...unnamedAudienceProblems(checked)];
   }
 
   private get routeAccess(): RouteAccess | undefined {

@@ -15,8 +15,8 @@ export interface RouteAccess {
   readonly ingress: readonly Ingress[];
   /** Its `router.routeCidrs`. */
   readonly routeCidrs?: readonly string[];
-  /** The construct path of a task that takes port 80 or 443 from the routers. */
-  readonly rival?: string;
+  /** A task that takes port 80 or 443 from the routers, with its construct path. */
+  readonly rival?: { readonly task: string; readonly path: string; readonly port: number };
 }
 
 /** A list in which only the entries may be tokens. */
@@ -62,9 +62,10 @@ export function routeAccess(
       ? [{ cidrs: EVERYONE, via: "trusted proxy" as const }]
       : []),
   ];
+  const rival = routers.published.all.find(isWebPort);
   return {
     ingress: [...new Map(all.map((one) => [JSON.stringify(one), one])).values()],
     routeCidrs,
-    rival: routers.published.all.find(isWebPort)?.path,
+    rival: rival && { task: rival.taskName, path: rival.path, port: rival.port },
   };
 }

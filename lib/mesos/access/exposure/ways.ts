@@ -12,12 +12,32 @@ export interface OwnProxy {
   readonly guards: Guards;
 }
 
+/** A rule of a proxy whose place the routers have taken. */
+export interface FormerRule {
+  readonly requests: Requests;
+  readonly guards: Guards;
+  /** Absent if it is not known. */
+  readonly taskPort?: number;
+  /** The name of its label or variable. */
+  readonly origin: string;
+}
+
+/** The facts about a task that only its Compose file has. */
+export interface FileService {
+  readonly proxy?: OwnProxy;
+  readonly hasRoutesFromLabels: boolean;
+  /** The `routeCidrs` of its application. */
+  readonly routeCidrs?: readonly string[];
+  /** The rules that routes of its own replace. */
+  readonly formerRules: readonly FormerRule[];
+}
+
 /** All that the ways to a stack's tasks depend on, apart from the tasks. */
 export interface Surroundings {
   /** Unknown with `MesosCluster.fromAttributes`. */
   readonly routes?: RouteAccess;
   /** By the names of their tasks. */
-  readonly proxies: ReadonlyMap<string, OwnProxy>;
+  readonly services: ReadonlyMap<string, FileService>;
   publishedPort(cidrs: readonly string[]): Ingress[];
   /** Undefined if the firewall is in another stack. */
   hostPort(port: number): Ingress[] | undefined;
@@ -28,7 +48,7 @@ type Task = Pick<TaskSettings, "taskName" | "routes" | "publishedPorts" | "hostP
 /** Each way from outside to a port of these tasks. */
 export function waysTo(tasks: readonly Task[], around: Surroundings): Way[] {
   const direct = tasks.flatMap((task) => directWays(task, around));
-  return [...direct, ...direct.flatMap((way) => proxyWays(way, around.proxies.get(way.task)))];
+  return [...direct, ...direct.flatMap((way) => proxyWays(way, around.services.get(way.task)?.proxy))];
 }
 
 function directWays(

@@ -8,16 +8,9 @@ import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properti
 import type { TaskSettings } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
 import { directPortWarnings, webPortProblems } from "./direct-ports";
+import type { DeclaredRoute } from "../../access/exposure/exposure-checks";
 import type { Routers } from "../../access/routes/routers";
 import { warnAtSynth } from "../../../private/synth-output";
-
-/** A route, and the task that declares it. */
-interface Declared {
-  readonly route: TaskRoute;
-  readonly taskName: string;
-  /** Construct path of the task. */
-  readonly path: string;
-}
 
 /** The routes of all clusters in a program. Those of one cluster may be in several stacks. */
 const inApp = new WeakMap<IConstruct, DeclaredRoutes[]>();
@@ -25,9 +18,9 @@ const inApp = new WeakMap<IConstruct, DeclaredRoutes[]>();
 /** The routes of a cluster's tasks in one stack, and the checks that concern several tasks or the routers. */
 export class DeclaredRoutes {
   /** By their titles. */
-  private readonly routes = new Map<string, Declared>();
+  public readonly routes = new Map<string, DeclaredRoute>();
   /** The first route of each host name. */
-  private readonly hosts = new Map<string, Declared>();
+  private readonly hosts = new Map<string, DeclaredRoute>();
   /** A task that has a port of the routers. */
   private rival?: string;
 
@@ -44,7 +37,7 @@ export class DeclaredRoutes {
         ...this.loops(inApp.get(root) ?? []),
         ...this.problems(),
         ...this.exposedPasswords(),
-        ...(routers ? webPortProblems(routers, [...this.routes.values()][0]?.taskName) : []),
+        ...(routers ? webPortProblems(routers) : []),
       ],
     });
     if (routers) warnAtSynth(cluster, () => directPortWarnings(routers));
@@ -101,7 +94,7 @@ export class DeclaredRoutes {
     );
   }
 
-  private take(scope: IConstruct, declared: Declared): void {
+  private take(scope: IConstruct, declared: DeclaredRoute): void {
     const title = titleOf(declared.route);
     const other = this.routes.get(title);
     if (other !== undefined) {

@@ -2,21 +2,13 @@
 import { isWebPort } from "../task-properties/published-port";
 import type { Routers } from "../../access/routes/routers";
 
-/**
- * Error messages for a task that takes port 80 or 443 from the routers while they need it.
- *
- * @param routedTask the name of any task with routes
- */
-export function webPortProblems({ published, balancer }: Routers, routedTask?: string): string[] {
+/** An error message if a task takes port 80 or 443 from the routers while a load balancer needs it. */
+export function webPortProblems({ published, balancer }: Routers): string[] {
   const taken = published.all.find(isWebPort);
-  if (taken === undefined) return [];
-  const rule = `${taken.path}: 'publishedPorts' and 'portCidrs' must not open port ${taken.port} on a cluster with`;
-  const fix = `give "${taken.taskName}" a route instead`;
-  if (balancer !== undefined)
-    return [`${rule} a load balancer, which needs the routers there; remove it, or ${fix}`];
-  if (routedTask === undefined) return [];
+  if (taken === undefined || balancer === undefined) return [];
   return [
-    `${rule} routes, got those of the task "${routedTask}", which no visitor would reach; remove them, or ${fix}`,
+    `${taken.path}: 'publishedPorts' and 'portCidrs' must not open port ${taken.port} on a cluster with a load balancer, which needs ` +
+      `the routers there; remove it, or give "${taken.taskName}" a route instead`,
   ];
 }
 

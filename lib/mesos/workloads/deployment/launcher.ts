@@ -111,7 +111,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.masterRoleArn = props.masterRoleArn;
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
-    this.exposure = new Exposure(scope, this.tasks, props);
+    this.exposure = new Exposure(scope, this.tasks, this.routes.routes, props);
     this.teardown = new Teardown(this, "Teardown", {
       ...props,
       launcherRoot: this.root,

@@ -95,7 +95,10 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
   }
 }
 
-function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: TaskRoute): void {
+function validateGuards(scope: Construct, { cidrs, password, user, htpasswd, bypasses }: TaskRoute): void {
+  validateKind(scope, "routes.bypasses", bypasses, { kind: "texts" });
+  if (bypasses !== undefined) validateKnownList(scope, "routes.bypasses", bypasses);
+  for (const name of bypasses ?? []) validateKnownText(scope, "routes.bypasses", name);
   validateRouteNetworks(scope, "routes.cidrs", cidrs);
   if (typeof password === "object") {
     throw new ValidationError(

@@ -124,7 +124,7 @@ export interface TaskRoute {
    * Behind a proxy such as Cloudflare, a visitor may have an IPv6 address, so add your IPv6 networks too. `0.0.0.0/0` also admits all
    * IPv6 addresses, unless the list has an IPv6 network.
    *
-   * @default - all that reach the routers
+   * @default - `routeCidrs` of the cluster's `router`, or else all that reach the routers
    */
   readonly cidrs?: string[];
   /**
@@ -151,6 +151,13 @@ export interface TaskRoute {
    * @default - none
    */
   readonly htpasswd?: string;
+  /**
+   * Other routes whose password, networks or limits this route may bypass, like `["blog.example.com/admin"]`. A route without a host is
+   * `*`, and `"proxy"` stands for the guards that a Compose file's proxy has for this service.
+   *
+   * @default - none: the synth refuses a route by which a request reaches the same port and path without one of those guards
+   */
+  readonly bypasses?: string[];
   /**
    * Headers that are set in each request, at most 30 with 3,000 bytes in all. An empty value removes the header.
    *

@@ -1,0 +1,72 @@
+/** Finds the ports of a file's services that visitors are meant to reach through a route or a proxy, and so not directly. */
+import type { OwnProxy } from "../../mesos/access/exposure/ways";
+import type { PlannedService } from "../planning/plan";
+import { UNREAD } from "../proxies/former-rules";
+import { reaches } from "../proxies/recognition";
+import type { ProxySettings } from "./proxy-settings";
+
+/** A service, with its settings if it is a proxy. */
+export type ServiceWithProxy = PlannedService & { readonly proxy?: ProxySettings };
+
+/** A port in the container of a service. */
+export interface ServicePort {
+  readonly service: string;
+  readonly port: number;
+}
+
+/** Whether a service has routes, from its properties or from its labels. */
+export function hasRoutes({ service, routes }: PlannedService): boolean {
+  return (service.options.routes ?? routes).length > 0;
+}
+
+/** The tasks to which a service passes requests, and its guards; undefined if it is no proxy. */
+export function ownProxyIn(
+  { service, proxy }: ServiceWithProxy,
+  all: readonly PlannedService[],
+): OwnProxy | undefined {
+  if (proxy === undefined) return undefined;
+  const ports = Map.groupBy(proxy.addresses, (address) => address.split(":")[0]);
+  const upstreams = all
+    .filter((one) => one.service !== service && !one.isJob && reaches(service, one.service))
+    .flatMap(({ service: { taskName: task }, properties: { aliases = [] } }) => {
+      const own = aliases
+        .flatMap((name) => ports.get(name) ?? [])
+        .map((address) => Number(address.split(":")[1]));
+      return [...new Set(own)].map((port) => ({ task, port }));
+    });
+  return { upstreams, guards: proxy.hasLogin || proxy.hasAddressRules ? UNREAD : {} };
+}
+
+/**
+ * Gives the reason why a TCP port of a service must not be published unless the user names it.
+ *
+ * @param page the port to which `new` will add a route
+ */
+export function servedPorts(
+  all: readonly ServiceWithProxy[],
+  page?: ServicePort,
+): (planned: PlannedService, port: number) => string | undefined {
+  const behind = new Map<string, string>();
+  for (const planned of all) {
+    const { name, keys } = planned.service;
+    const { upstreams = [], guards } = ownProxyIn(planned, all) ?? {};
+    const isRouted = hasRoutes(planned) || name === page?.service;
+    if (!isRouted && !(guards?.hasUnreadRules && keys.ports?.length)) continue;
+    const reason = isRouted
+      ? `a route serves it through ${name}`
+      : `it would bypass the login or the rules on addresses of ${name}`;
+    for (const { task, port } of upstreams) behind.set(`${task}:${port}`, reason);
+  }
+  return ({ service, routes, formerRules }, target) => {
+    const isRouted = (service.options.routes ?? routes.map(({ route }) => route)).some(
+      ({ port = target, redirectTo }) => port === target && redirectTo === undefined,
+    );
+    if (isRouted || (service.name === page?.service && target === page.port)) return "a route serves it";
+    const wasGuarded = formerRules.some(
+      ({ taskPort = target, guards }) => taskPort === target && Object.keys(guards).length > 0,
+    );
+    return wasGuarded
+      ? "it would bypass the guards in the settings of its proxy"
+      : behind.get(`${service.taskName}:${target}`);
+  };
+}
