@@ -13,7 +13,7 @@ function stepsIn(template: Template): Record<string, string[]> {
     for (const one of keys?.map((key) => `${address}["${key}"]`) ?? [address]) {
       const role = roles.of(one);
       // The records of the release and of the artifact lock have no line of progress.
-      if (role === undefined || /_Release_|_Lock_Record_/.test(one)) continue;
+      if (role === undefined || /_Release_|_Exposure_|_Lock_Record_/.test(one)) continue;
       steps[role.name] = [
         ...new Set([...(steps[role.name] ?? []), String(role.create ?? role.delete)]),
       ].sort();
