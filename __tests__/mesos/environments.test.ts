@@ -443,12 +443,18 @@ configs:
   });
 
   it("does not build production's files into its image, unless .dockerignore asks for them", () => {
-    const build = (ignored: string) => () =>
-      declare("staging", { ...secretsOf("staging", ".staging"), "key.txt": "a", ".dockerignore": ignored });
+    const files = { ...secretsOf("staging", ".staging"), "key.txt": "a" };
+    const built = (ignored: string) => {
+      const { synth, folder } = declare("staging", { ...files, ".dockerignore": ignored });
+      const [build] = [...metadataOf(synth()).values()].flatMap(({ image }) => image?.build ?? []);
+      return fs.readdirSync(join(folder, build?.files ?? "", "context"));
+    };
 
-    expect(build(".env")).toThrow(/must not have production's .*key\.txt/);
-    expect(build("key.txt")).not.toThrow();
-    expect(build("!key.txt")).not.toThrow();
+    expect(built("")).toEqual(["Dockerfile", "settings"]);
+    expect(built("!key.txt")).toContain("key.txt");
+    expect(() =>
+      declare("staging", { ...files, ".dockerignore": "", Dockerfile: "FROM a\nCOPY key.txt /" }),
+    ).toThrow(/must not have production's .*key\.txt/);
   });
 
   it("does not take production's files for its own because of their folder's name", () => {

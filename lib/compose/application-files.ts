@@ -1,6 +1,7 @@
 /** Reads the files of an application with the variables of the user's shell. */
 import { hasPassword, isSecretName } from "../private/passwords";
 import { Fatal, Findings } from "./reading/findings";
+import { refuseForeignExports } from "./reading/foreign-exports";
 import { filesIn, locate } from "./reading/location";
 import { type ProjectSource, type ReadProject, readProject } from "./reading/project";
 import { type Environment, setterOf, shellVariables } from "./reading/shell";
@@ -25,6 +26,8 @@ export function readApplication(
     return variables(name);
   };
   const read = readProject({ ...source, shell }, findings);
+  if (read && source.sources && source.environment)
+    refuseForeignExports(read.tree, asked, variables, source.sources, findings);
   // After `COLOR=blue npx …`, nothing shows that the user has set it.
   for (const name of asked) {
     const setter = setterOf(name, environment);

@@ -15,6 +15,7 @@ import { ComposeMount } from "./planning/compose-service-options";
 import { ImageCatalog } from "../mesos/workloads/images/lookup/image-catalog";
 import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
+import { composeFilesOf } from "./planning/images";
 import { withLentBuilds } from "./planning/lent-builds";
 import { reportMailServers } from "./planning/local-urls";
 import { requireRoles } from "./planning/placement";
@@ -30,6 +31,7 @@ import { find, membersOf, type Path } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
 import { type OutlinedService, outlineOf } from "./service-outline";
 import { statsOf } from "../private/file-kind";
+import { SecretSources } from "../private/secret-sources";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
@@ -81,12 +83,13 @@ export function applicationPlan(
   const hide = (text: string, path?: Path) => found.hidden.hide(text, path);
   const read = readApplication({ ...source, added }, found);
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
+  for (const file of read ? composeFilesOf(read) : []) source.sources.addShared(file, "definition");
   const settings = {
     applicationName,
     services: withJobs(withDefaultNetworks(options, props.routeCidrs), added),
     project: folder,
     catalog,
-    isOfOtherEnvironment: source.environment?.isOfOther,
+    sources: source.sources,
     ...fromCluster(props),
   };
   const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
@@ -119,7 +122,13 @@ function sourceOf(
   const composeFolder = folderOf(absolute(files[0] ?? "."));
   const environment = environmentFiles(scope, folder, composeFolder);
   validateFiles(scope, { files, envFiles: envFiles?.map(environment?.ownFile ?? String) }, absolute);
-  const source = { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, environment };
+  const source = {
+    files: files.map(absolute),
+    envFiles: envFiles?.map(absolute),
+    profiles,
+    environment,
+    sources: SecretSources.of(scope),
+  };
   return { source, composeFolder };
 }
 

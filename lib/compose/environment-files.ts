@@ -1,7 +1,7 @@
-import { basename, relative, resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import type { Construct } from "constructs";
-import { groupOf, PRODUCTION } from "../contracts/environment-format";
-import { environmentsOf, hasWord, refuseProductionSecrets } from "../private/environments";
+import { environmentsOf, refuseProductionSecrets } from "../private/environments";
+import { SecretSources } from "../private/secret-sources";
 import type { EnvironmentFiles } from "./reading/variables";
 
 /**
@@ -20,21 +20,10 @@ export function environmentFiles(
   const environments = environmentsOf(scope);
   if (environments === undefined) return undefined;
   refuseProductionSecrets(scope);
-  const { names, chosen: name, replacedFiles } = environments;
-  const own = groupOf(name);
-  const others = [PRODUCTION, ...names].map(groupOf).filter((group) => group !== own);
+  const spellings = (path: string) =>
+    [project, composeFolder].map((from) => relative(from, resolve(project, path)));
   return {
-    name,
-    ownFile(path) {
-      const file = resolve(project, path);
-      const isOwn = [project, composeFolder].every((from) => hasWord(relative(from, file), own));
-      if (name === PRODUCTION || isOwn) return path;
-      replacedFiles.add(file);
-      return `${path}.${own}`;
-    },
-    isOfOther: (path) =>
-      replacedFiles.has(path) ||
-      (name !== PRODUCTION && basename(path) === ".env") ||
-      others.some((group) => path.endsWith(`.env.${group}`)),
+    name: environments.chosen,
+    ownFile: (path) => SecretSources.of(scope).ownFile(path, spellings(path)),
   };
 }

@@ -40,7 +40,7 @@ export function serviceProps(
   const files = [
     ...mounts
       .filter(({ kind }) => kind === ComposeMount.FILES)
-      .map(({ path, source }) => [path, TaskFile.fromPath(source)]),
+      .map(({ path, source, isSecret }) => [path, TaskFile._fromMount(source, isSecret)]),
     ...planned.files.map((file) => [file.path, taskFile(file, planned, secretFiles)]),
   ];
   const routes = taskRoutes(planned.routes, (name, value) => secretFiles.add(planned, name, value));

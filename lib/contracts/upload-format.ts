@@ -2,9 +2,13 @@
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { sha256 } from "./hash";
 
 /** The state of a path: `folder`, `link:TARGET`, `file:SIZE:SHA256`, or `program:SIZE:SHA256` for an executable file. */
 export type Content = string;
+
+/** The content of a file without any bytes. */
+export const EMPTY_FILE: Content = `file:0:${sha256("")}`;
 
 /** A file, link or folder of this computer. */
 export interface UploadEntry {
@@ -44,6 +48,8 @@ export interface UploadManifest {
   readonly entries: readonly UploadEntry[];
   /** Paths that are excluded or unreadable, or belong to another upload. Nothing in them is touched. */
   readonly leftOut: readonly string[];
+  /** Files with secrets. The copy of an earlier upload is removed, whichever computer has sent it, and even if a task has changed it. */
+  readonly withdrawn?: readonly string[];
   /** Paths that tasks mount. Such a folder is never removed. */
   readonly mounted: readonly string[];
 }

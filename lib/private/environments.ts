@@ -20,8 +20,6 @@ export interface Environments extends EnvironmentsRecord {
   readonly stack: TerraformStack;
   /** Each cluster that is created in it adds its name. */
   readonly ownClusters: string[];
-  /** Absolute paths of production's files with secrets, for which the applications so far have read others. */
-  readonly replacedFiles: Set<string>;
 }
 
 const inProgram = new WeakMap<IConstruct, Environments>();

@@ -14,3 +14,8 @@ export function kindOf(stats: fs.Stats): FileKind | undefined {
 export function statsOf(path: string): fs.Stats | undefined {
   return fs.existsSync(path) ? fs.statSync(path) : undefined;
 }
+
+/** Whether a path is that folder, or lies in it. */
+export function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
+}

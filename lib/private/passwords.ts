@@ -1,4 +1,5 @@
 /** Recognizes passwords by their names and their forms. */
+import { parseEnv } from "node:util";
 
 /** Names of variables and options that hold passwords. Others end in words like these, but hold something else. */
 const SECRET_NAME =
@@ -34,4 +35,16 @@ export function hasPassword(text: string): boolean {
 /** Whether a variable is named like a password, and is more than a switch. */
 export function isPassword(name: string, value: string): boolean {
   return isSecretName(name) && !HARMLESS_VALUE.test(value);
+}
+
+/** The variables in the text of a file like `.env` whose values are not empty. */
+export function assignedValues(text: string): [name: string, value: string][] {
+  return Object.entries(parseEnv(text)).flatMap(([name, value]): [string, string][] =>
+    value ? [[name, value]] : [],
+  );
+}
+
+/** Whether such a text has a password. */
+export function hasPasswordLine(text: string): boolean {
+  return assignedValues(text).some(([name, value]) => isPassword(name, value) || hasPassword(value));
 }

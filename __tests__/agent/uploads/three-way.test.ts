@@ -7,7 +7,7 @@ import {
   type Uploaded,
 } from "../../../machines/agent/uploads/three-way";
 import { findDatabases } from "../../../lib/contracts/databases";
-import { liesIn, lineage, parentOf } from "../../../lib/contracts/upload-format";
+import { EMPTY_FILE, liesIn, lineage, parentOf } from "../../../lib/contracts/upload-format";
 import { seedsOr } from "../../support/seeds";
 
 /** Texts by their paths below the folder `app`. */
@@ -172,4 +172,43 @@ describe("the three-way rule", () => {
       }
     },
   );
+});
+
+describe("a file with secrets that an earlier upload has brought", () => {
+  const WITHDRAWN = { leftOut: ["app/ignored/.env"], withdrawn: ["app/ignored/.env"] };
+  const [before, after] = [
+    treeOf({ a: "1", "ignored/.env": "1", "ignored/b": "1" }),
+    treeOf({ a: "1", "ignored/b": "1" }),
+  ];
+
+  it.each([
+    ["copy", {}],
+    ["changed", { "ignored/.env": "2" }],
+  ])("is removed as a %s, also by another computer", (withdraws, written) => {
+    const agent = new Agent();
+    agent.upload(before);
+    agent.task(written);
+    const { steps, conflicts } = agent.upload(after, { ...WITHDRAWN, computer: "ci" });
+
+    expect([steps, conflicts.size]).toMatchObject([[{ path: "app/ignored/.env", withdraws }], 0]);
+    expect(agent.tree).toEqual(after);
+  });
+
+  it("gives way to a mount point, which then stays", () => {
+    const [agent, emptied] = [new Agent(), new Map(before).set("app/ignored/.env", EMPTY_FILE)];
+    const { withdrawn } = WITHDRAWN;
+    agent.upload(before);
+    agent.task({ "ignored/.env": "2" });
+    agent.upload(emptied, { withdrawn });
+
+    expect([agent.tree, agent.upload(emptied, { withdrawn }).steps]).toEqual([emptied, []]);
+  });
+
+  it("is not confused with a file that a task has created", () => {
+    const agent = new Agent();
+    agent.upload(after);
+    agent.task({ "ignored/.env": "2" });
+
+    expect(agent.upload(after, WITHDRAWN).steps).toEqual([]);
+  });
 });

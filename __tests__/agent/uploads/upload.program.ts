@@ -110,6 +110,24 @@ describe("an upload", () => {
     expect(read(`${/volume\/replaced\/\S+/.exec(said)?.[0]}/folders/app`)).toEqual({ key: "1", old: "1" });
   });
 
+  it("removes secrets for good, and keeps those that a task has changed beyond the 30 days", () => {
+    upload({ ".env": "1", "prod.env": "1", page: "1" });
+    ask("settle");
+    write(DATA, { ".env": "task" });
+    write("app", { ".env": null, "prod.env": null, page: "2" });
+    synth();
+    const manifest = JSON.parse(fs.readFileSync(at("manifest.json"), "utf8")) as object;
+    const withdrawn = ["folders/app/.env", "folders/app/prod.env"];
+    fs.writeFileSync(at("manifest.json"), JSON.stringify({ ...manifest, withdrawn, leftOut: withdrawn }));
+
+    const said = ask("send", { input: ask("survey").stdout }).stderr;
+    ask("undo");
+
+    expect(said).toContain('"./app/prod.env" is removed, because others could read its secrets');
+    expect(read(DATA)).toEqual({ page: "1" });
+    expect(fs.readFileSync(/\S+\/replaced\/secrets-\S+/.exec(said)?.[0] ?? "", "utf8")).toBe("task");
+  });
+
   it("keeps a file closed to others, and lists it for the agent", () => {
     write("app", { "conf/db": "1" });
     execFileSync("chmod", ["-R", "g+rX,o=", at("app/conf")]);

@@ -49,7 +49,7 @@ describe("readDockerfile", () => {
     expect(readDockerfile(text)?.steps).toEqual([
       { sources: ["x", "y"], destination: "/a/b/" },
       { sources: [] },
-      { sources: [], destination: "/a/b/y" },
+      { sources: [], destination: "/a/b/y", from: { stage: "c", paths: ["/x"] } },
       { sources: [], destination: "/" },
     ]);
   });

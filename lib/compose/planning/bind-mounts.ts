@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import { attempt } from "../../contracts/attempt";
 import type { MountTraits } from "../../contracts/task-spec";
+import type { VolumeUploadProps } from "../../mesos/workloads/volumes/uploads/volume-upload";
 import type { Level, Topic } from "../reading/findings";
 import { ComposeMount } from "./compose-service-options";
 import type { ComposeService } from "./service";
@@ -30,7 +31,7 @@ export interface ServiceBind extends Bind {
 }
 
 /** Files of this computer that a deploy sends to the volume. All mounts of one source have the same object. */
-export interface PlannedUpload {
+export interface PlannedUpload extends Pick<VolumeUploadProps, "secrets"> {
   readonly source: string;
   readonly name: string;
   readonly isWritable: boolean;
@@ -51,11 +52,6 @@ export interface Verdict {
   readonly upload?: PlannedUpload;
   /** The size of an upload that lacks the user's consent. */
   readonly unconfirmedMiB?: number;
-}
-
-/** Whether a path is that folder, or lies in it. */
-export function isWithin(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
 }
 
 /** `nginx.conf` and `Caddyfile`, but not `conf.d`, `example.com` or `.n8n`. */

@@ -2,14 +2,17 @@
 import { join } from "node:path";
 import { TaskFile } from "../../mesos/workloads/task-properties/task-file";
 import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
-import type { Project, Service } from "../reading/model";
+import type { SecretSources } from "../../private/secret-sources";
+import type { Project } from "../reading/model";
 import { own } from "../reading/tree";
-import { isWithin, refusal, type ServiceBind, type Verdict } from "./bind-mounts";
+import { refusal, type ServiceBind, type Verdict } from "./bind-mounts";
+import { isWithin, statsOf } from "../../private/file-kind";
 import { shareOfFiles, withheldPaths } from "./bind-sources";
 import { BuiltFiles } from "./built-files";
 import { ComposeMount } from "./compose-service-options";
 import { judgeSystem, needsContent } from "./host-binds";
 import { choiceLine, KeptBinds, overlap } from "./kept-binds";
+import type { ServedSecrets } from "./served-secrets";
 import type { ComposeService } from "./service";
 
 /** The facts about an application that its mounts depend on. */
@@ -18,10 +21,9 @@ export interface Surroundings {
   readonly project: string;
   /** The keys with which a deploy logs in to machines. */
   readonly keyFiles?: readonly string[];
-  /** Whether a file has the secrets of another environment. */
-  readonly isOfOtherEnvironment?: (path: string) => boolean;
-  /** The `build` that makes the image of a service. */
-  buildOf(service: ComposeService): Service["build"];
+  readonly sources: SecretSources;
+  /** The service whose `build` makes the image of a service. */
+  readonly builderOf: (service: ComposeService) => ComposeService | undefined;
 }
 
 /** The share of the limits of `files` that paths may take. The rest is for texts and secrets. */
@@ -32,6 +34,7 @@ export function judgeBinds(
   binds: readonly ServiceBind[],
   project: Project,
   around: Surroundings,
+  served: ServedSecrets,
 ): Map<ServiceBind, Verdict> {
   const verdicts = new Map<ServiceBind, Verdict>();
   const open = () => binds.filter((bind) => !verdicts.has(bind));
@@ -41,13 +44,16 @@ export function judgeBinds(
       if (verdict !== undefined) verdicts.set(bind, verdict);
     }
   };
+  const asFiles: Verdict = { kind: ComposeMount.FILES, level: "decided", text: "is uploaded" };
   judge(binds, judgeAlone);
+  // In the volume, such a file would also be in the folder that is served.
+  judge(open(), ({ source }) => (served.isServed(source) && statsOf(source) ? asFiles : undefined));
   const written = open().filter(({ isReadOnly, given }) => !isReadOnly || given !== undefined);
   judge(open(), (bind) => judgeOfHost(bind, written));
   const isOfDeployer = withheldPaths(around.project, around.keyFiles ?? []);
-  const isWithheld = (path: string) => isOfDeployer(path) || around.isOfOtherEnvironment?.(path) === true;
+  const isWithheld = (path: string) => isOfDeployer(path) || around.sources.isOfOther(path);
   const services = [...new Set(open().map(({ service }) => service))];
-  const builds = new Map(services.map((one) => [one, new BuiltFiles(around.buildOf(one))]));
+  const builds = new Map(services.map((one) => [one, new BuiltFiles(around.builderOf(one)?.keys.build)]));
   for (const [service, built] of builds) {
     const read = open().filter(
       (bind) => bind.service === service && bind.isOwn && !written.some((one) => overlap(one, bind)),
@@ -55,13 +61,13 @@ export function judgeBinds(
     const plain = read.filter((bind) => !built.addsTo(bind) && !isWithheld(bind.source));
     const small = fitting(plain, roomOf(service, binds, project), isWithheld);
     judge(read, (bind) => {
-      if (small.includes(bind)) return { kind: ComposeMount.FILES, level: "decided", text: "is uploaded" };
+      if (small.includes(bind)) return asFiles;
       if (isLent(service, project) || !isInImage(bind, built, isWithheld)) return undefined;
       const text = "is left out: the Dockerfile copies it there";
       return { kind: ComposeMount.NONE, level: "decided", text };
     });
   }
-  const kept = new KeptBinds(open(), isWithheld, around.project);
+  const kept = new KeptBinds(open(), isWithheld, around.project, served);
   judge(open(), (bind) => kept.judge(bind, builds.get(bind.service)));
   return verdicts;
 }

@@ -4,9 +4,9 @@ import { join, posix, relative, resolve } from "node:path";
 import { DockerIgnore } from "../../mesos/workloads/images/docker-ignore";
 import { type BuildStep, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import type { Service } from "../reading/model";
-import { type Bind, isWithin } from "./bind-mounts";
+import { type Bind } from "./bind-mounts";
 import { buildOptions } from "./images";
-import { statsOf } from "../../private/file-kind";
+import { isWithin, statsOf } from "../../private/file-kind";
 
 /** The files of a built image. If there is no build, or it cannot be read, each answer is no. */
 export class BuiltFiles {

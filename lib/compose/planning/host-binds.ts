@@ -1,9 +1,9 @@
 /** Tells the paths of a host that a folder of the volume can replace from those whose content only that host has. */
 import { homedir } from "node:os";
 import { dirname } from "node:path";
-import { type Bind, isWithin, isMeantAsFile, refusal, type Verdict } from "./bind-mounts";
+import { type Bind, isMeantAsFile, refusal, type Verdict } from "./bind-mounts";
 import { ComposeMount } from "./compose-service-options";
-import { statsOf } from "../../private/file-kind";
+import { isWithin, statsOf } from "../../private/file-kind";
 
 /** The folders of a host's system. */
 const SYSTEM =

@@ -6,16 +6,16 @@ import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
 import {
   type Bind,
   hasFiles,
-  isWithin,
   isMeantAsFile,
   type PlannedUpload,
   refusal,
   type ServiceBind,
   type Verdict,
 } from "./bind-mounts";
+import type { ServedSecrets } from "./served-secrets";
 import type { BuiltFiles } from "./built-files";
 import { ComposeMount } from "./compose-service-options";
-import { statsOf } from "../../private/file-kind";
+import { isWithin, statsOf } from "../../private/file-kind";
 
 /** A larger source needs the user's consent. */
 export const LARGE_MIB = 100;
@@ -52,6 +52,7 @@ export class KeptBinds {
     private readonly binds: readonly ServiceBind[],
     private readonly isWithheld: (path: string) => boolean,
     private readonly project: string,
+    private readonly served: ServedSecrets,
   ) {}
 
   /** The verdict about one of them. A choice for one mount of a source holds for all. */
@@ -100,9 +101,12 @@ export class KeptBinds {
       leftOut.has(join(source, path)) ||
       basename(path) === ".DS_Store" ||
       this.isWithheld(join(source, path));
-    const files = listSource(source, isExcluded).entries.filter(({ kind }) => kind !== "folder");
+    const secrets = this.served.secretsIn(source);
+    const files = listSource(source, (path) => isExcluded(path) || secrets.isSecret(path)).entries.filter(
+      ({ kind }) => kind !== "folder",
+    );
     const isWritable = related.some((one) => !one.isReadOnly && contains(one, bind));
-    const upload = { source, name, isWritable, isExcluded, files };
+    const upload = { source, name, isWritable, isExcluded, secrets, files };
     this.uploads.set(folder, upload);
     return upload;
   }

@@ -8,16 +8,17 @@ import { ComposeMount } from "./compose-service-options";
 import { type Level, pathFrom, type Topic } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
-import { isWithin, type ServiceBind, type Verdict } from "./bind-mounts";
+import { type ServiceBind, type Verdict } from "./bind-mounts";
 import { judgeBinds, type Surroundings } from "./bind-verdicts";
 import { BuiltFiles } from "./built-files";
 import { choiceLine } from "./kept-binds";
 import { mountObstacle } from "./mount-paths";
 import { mebibytes } from "./resources";
+import { ServedSecrets } from "./served-secrets";
 import type { ComposeService, Properties } from "./service";
 import { type VolumeFolder, volumeFolders } from "./volume-folders";
 import { own } from "../reading/tree";
-import { statsOf } from "../../private/file-kind";
+import { isWithin, statsOf } from "../../private/file-kind";
 
 /** A mount that is carried out. */
 export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "unconfirmedMiB"> {
@@ -31,12 +32,15 @@ export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "uncon
   /** The `key` that it would have without the other volumes of its file, if that is another. */
   readonly usualKey?: string;
   readonly isReadOnly: boolean;
+  /** Of a folder in `files`, whether a file in it is left out. */
+  readonly isSecret?: (file: string) => boolean;
 }
 
 /** The mounts of an application's services. What one service keeps in the volume, all others find there too. */
 export class ServiceMounts {
   private readonly binds = new Map<Mount, ServiceBind>();
   private readonly verdicts: Map<ServiceBind, Verdict>;
+  private readonly served: ServedSecrets;
   private readonly planned = new Map<ComposeService, PlannedMount[]>();
 
   private readonly folders: ReadonlyMap<string, VolumeFolder>;
@@ -65,7 +69,7 @@ export class ServiceMounts {
           target,
           isReadOnly,
           isOwn: this.isOwn(mount),
-          context: around.buildOf(service)?.context,
+          context: around.builderOf(service)?.keys.build?.context,
           given: choiceOf(service, target),
           name: this.shown(mount, source),
           folder: this.folderFor(mount, source),
@@ -73,7 +77,8 @@ export class ServiceMounts {
       }
     }
     const binds = [...this.binds.values()];
-    this.verdicts = judgeBinds(binds, project, around);
+    this.served = new ServedSecrets(around.sources, services, binds, project, around.builderOf);
+    this.verdicts = judgeBinds(binds, project, around, this.served);
   }
 
   /** Its own mounts, and those of `volumes_from`. */
@@ -84,8 +89,9 @@ export class ServiceMounts {
     this.planned.set(service, []);
     const borrowed = borrowedMounts(service, (name) =>
       this.services.filter((one) => one.name === name).flatMap((one) => this.of(one)),
-    );
+    ).filter(({ kind, source }) => kind !== ComposeMount.FILES || !this.served.isServed(source, service));
     const mounts = [
+      ...this.ownCopies(service),
       ...this.bridges(service),
       ...borrowed,
       ...(service.keys.volumes ?? []).flatMap((mount, index) => this.plan(service, mount, index) ?? []),
@@ -98,6 +104,15 @@ export class ServiceMounts {
       [...byPath.values()].filter(({ path }) => !replaced.includes(path)),
     );
     return this.of(service);
+  }
+
+  /** The secrets that a shared folder lacks because another service serves it. An application still finds its `.env`. */
+  private ownCopies(service: ComposeService): PlannedMount[] {
+    return [...this.verdicts]
+      .flatMap(([bind, { upload }]) =>
+        bind.service === service && upload ? this.served.copiesFor(bind) : [],
+      )
+      .map((copy) => ({ ...copy, kind: ComposeMount.FILES, isReadOnly: true }));
   }
 
   /** In the volume, `..` does not contain `./data`. So a service that mounts the former also gets the latter, at its place. */
@@ -137,8 +152,18 @@ export class ServiceMounts {
     const { kind, text, traits, upload, unconfirmedMiB } = verdict;
     if (text !== "") report(verdict.level, `${bind.name} ${text}`, verdict.topic);
     if (kind === ComposeMount.NONE) return undefined;
-    const source = kind === ComposeMount.FILES ? bind.source : bind.folder;
-    return { kind, path, source, isReadOnly, traits, upload, unconfirmedMiB };
+    const served = upload || kind === ComposeMount.FILES ? this.served.problemOf(bind) : undefined;
+    if (served) report(served.isRefused ? "refused" : "warning", `${bind.name} ${served.text}`);
+    if (kind !== ComposeMount.FILES)
+      return { kind, path, source: bind.folder, isReadOnly, traits, upload, unconfirmedMiB };
+    const isSecret = (file: string) => this.served.isLeftOut(file, service);
+    return {
+      kind,
+      path,
+      source: bind.source,
+      isReadOnly,
+      ...(statsOf(bind.source)?.isDirectory() && { isSecret }),
+    };
   }
 
   private volume(service: ComposeService, mount: Mount, report: Report): PlannedMount | undefined {
@@ -175,7 +200,7 @@ export class ServiceMounts {
     if (choiceOf(service, path) !== undefined) return false;
     return (
       (service.keys.volumes ?? []).some(({ type, target }) => type === "bind" && isWithin(path, target)) ||
-      new BuiltFiles(this.around.buildOf(service)).copiesAround(path)
+      new BuiltFiles(this.around.builderOf(service)?.keys.build).copiesAround(path)
     );
   }
 

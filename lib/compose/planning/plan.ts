@@ -1,5 +1,6 @@
 import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties/task-rules";
 import { sha256 } from "../../contracts/hash";
+import type { SecretSources } from "../../private/secret-sources";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import { Proxies, type ServiceRoutes } from "../proxies/proxies";
 import type { Findings } from "../reading/findings";
@@ -48,8 +49,7 @@ export interface PlanOptions {
   readonly project: string;
   /** The keys with which a deploy logs in to machines. */
   readonly keyFiles?: readonly string[];
-  /** Whether a file has the secrets of another environment. */
-  readonly isOfOtherEnvironment?: (path: string) => boolean;
+  readonly sources: SecretSources;
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
   readonly catalog: ImageCatalog;
@@ -84,7 +84,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const uses = imageUses(services, images, options.catalog);
   const mounts = new ServiceMounts(services, project, read.folder, composeName ?? "", {
     ...options,
-    buildOf: (one) => images.builderOf(one)?.keys.build,
+    builderOf: (one) => images.builderOf(one),
   });
   // Any service may wait for a database, also without saying so.
   const loadSec = Math.max(0, ...services.map((one) => loadSecOf(mounts.of(one))));

@@ -8,8 +8,7 @@ import type { Project } from "../reading/model";
 import { find, own, type Tree } from "../reading/tree";
 import { imageWithFiles } from "./built-proxy";
 import { Refusal, type Setting, settingOf } from "./settings";
-import { isWithin } from "../planning/bind-mounts";
-import { statsOf } from "../../private/file-kind";
+import { isWithin, statsOf } from "../../private/file-kind";
 
 /** A file that a proxy reads. */
 export interface MountedFile {

@@ -1,5 +1,5 @@
 /** Warns of services that need more of a proxy than its routes. They start without it, and fail later. */
-import { isWithin } from "../planning/bind-mounts";
+import { isWithin } from "../../private/file-kind";
 import { aliasesOf } from "../planning/network";
 import type { ComposeService } from "../planning/service";
 

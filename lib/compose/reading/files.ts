@@ -25,6 +25,7 @@ import { SERVICE } from "./service-keys";
 import { interpolated, type Reading } from "./variables";
 import { readYaml } from "./yaml-file";
 import { statsOf } from "../../private/file-kind";
+import type { SourceKind } from "../../private/secret-sources";
 
 /** The context in which the files of a project are read. */
 export interface FileReading extends Reading {
@@ -77,11 +78,18 @@ export function ownFileOf(file: string, { environment }: Reading): string {
   return file === NO_FILE ? file : (environment?.ownFile(file) ?? file);
 }
 
+/** Adds files to the program's list. They have secrets even if a later file overrides them, or their service does not run. */
+function listSources(paths: readonly unknown[], kind: SourceKind, reading: Reading): void {
+  for (const path of paths)
+    if (typeof path === "string") reading.sources?.add(ownFileOf(path, reading), kind);
+}
+
 /** A reading that also knows the variables of these files, unless they are set already. Later files win. */
 export function withEnvFiles(reading: FileReading, files: readonly string[] | undefined): FileReading {
   const values = new Map<string, string>();
   const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
   const ownFile = (file: string) => ownFileOf(file, reading);
+  listSources([join(reading.folder, ".env"), ...(files ?? [])], "variables", reading);
   // If only production has the file, the defaults in the Compose file must not take its place in silence.
   const standard = [join(reading.folder, ".env")].filter((file) =>
     [file, ownFile(file)].some((one) => statsOf(one)?.isFile()),
@@ -108,6 +116,7 @@ export function parseFile(file: string, { budget }: FileReading): Tree[] {
 function readDocuments(file: string, reading: FileReading): Document[] {
   const documents = reading.parsed?.get(file) ?? parseFile(file, reading);
   reading.parsed?.delete(file);
+  reading.sources?.addShared(file, "definition");
   // A further document is merged like a further file.
   reading.budget.spend({ file, line: 0 }, "files", Math.max(0, documents.length - 1));
   return documents.map((document) => {
@@ -124,7 +133,20 @@ function readDocuments(file: string, reading: FileReading): Document[] {
       throw new Fatal(`a file must have at most ${MOST_SERVICES} services, got ${count}`, at);
     const used = { at, value: new Map([...value].filter(([key]) => !key.startsWith("x-"))) };
     const { tree, resets } = withoutTags(used, reading.findings);
-    return { tree: withPassedValues(longForm(tree, reading), reading), resets };
+    const long = longForm(tree, reading);
+    const all = (section: string) => [...membersOf(find(long, section)).values()];
+    const envFiles = all("services").flatMap((service) => entriesOf(find(service, "env_file")));
+    listSources(
+      envFiles.map((one) => find(one, "path")?.value),
+      "variables",
+      reading,
+    );
+    listSources(
+      all("secrets").map((one) => find(one, "file")?.value),
+      "secret",
+      reading,
+    );
+    return { tree: withPassedValues(long, reading), resets };
   });
 }
 

@@ -8,11 +8,11 @@ import { ENVIRONMENT_VARIABLE } from "../../contracts/environment-format";
 import { Budget, NO_FILE } from "./budget";
 import { withEnvFiles } from "./files";
 import { Fatal, type Findings } from "./findings";
-import type { EnvironmentFiles, Lookup, Reading } from "./variables";
+import type { Lookup, Reading } from "./variables";
 import { statsOf } from "../../private/file-kind";
 
 /** The files, profiles and variables from which a project is read. */
-export interface ProjectSource {
+export interface ProjectSource extends Pick<Reading, "environment" | "sources"> {
   /** Absolute paths of Compose files. A folder stands for the files that Compose would read if it ran there. */
   readonly files: readonly string[];
   /** Absolute paths of files to read instead of `.env`. */
@@ -23,8 +23,6 @@ export interface ProjectSource {
   readonly added?: readonly string[];
   /** The variables of the shell. */
   readonly shell: Lookup;
-  /** Only in a program with environments. */
-  readonly environment?: EnvironmentFiles;
 }
 
 /** The names that Compose looks for, in its order. */
@@ -41,7 +39,7 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
   const expanded = (path: string) => (isFolder(path) ? filesIn(path) : [path]);
   // People run Compose in the file's folder, but deploy from that of the project.
   const start = isFolder(first) ? first : dirname(first);
-  const { environment } = source;
+  const { environment, sources } = source;
   const known = new Map([
     ["PWD", start],
     [ENVIRONMENT_VARIABLE, environment?.name],
@@ -49,7 +47,7 @@ export function locate(source: ProjectSource, findings: Findings): { files: stri
   const lookup: Lookup = (name) => known.get(name) ?? source.shell(name);
   const envFiles = source.envFiles ?? envFilesOf(lookup, start);
   const reading = withEnvFiles(
-    { findings, budget: new Budget(), lookup, folder: start, environment },
+    { findings, budget: new Budget(), lookup, folder: start, environment, sources },
     envFiles,
   );
   const usual = { files: source.files.flatMap(expanded), reading };

@@ -10,7 +10,7 @@ import type { Service } from "./model";
 import { type Need, needsOf, withRequired } from "./needs";
 import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
 import { entriesOf, find, mapMembers, mapServices, membersOf, plain, type Tree, withMember } from "./tree";
-import type { EnvironmentFiles, Lookup } from "./variables";
+import type { Lookup, Reading } from "./variables";
 import { statsOf } from "../../private/file-kind";
 
 export { filesIn, type ProjectSource } from "./location";
@@ -77,7 +77,7 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
       ? withVariables(withEntrypoint(service), name, reading)
       : undefined,
   );
-  const tree = known.environment ? withOwnSecretFiles(complete, known.environment) : complete;
+  const tree = withOwnSecretFiles(complete, known);
   reportAlteredValues(tree, reading);
   return {
     tree,
@@ -91,11 +91,13 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
 }
 
 /** Replaces production's files in `secrets`, and the `configs` and mounts of single files with its secrets, such as `.env`. */
-function withOwnSecretFiles(project: Tree, { ownFile, isOfOther }: EnvironmentFiles): Tree {
+function withOwnSecretFiles(project: Tree, { environment, sources }: Reading): Tree {
+  if (environment === undefined) return project;
+  const isOfOther = (path: string) => sources?.isOfOther(path) === true;
   const replaced = (tree: Tree, key: string, isSecret: (path: string) => boolean): Tree => {
     const path = find(tree, key);
     if (typeof path?.value !== "string" || !isSecret(path.value)) return tree;
-    return withMember(tree, key, { ...path, value: ownFile(path.value) });
+    return withMember(tree, key, { ...path, value: environment.ownFile(path.value) });
   };
   const withSecrets = mapMembers(project, "secrets", (secret) =>
     replaced(secret, "file", (path) => path !== NO_FILE),

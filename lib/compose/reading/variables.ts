@@ -1,4 +1,5 @@
 import { groupOf, PRODUCTION } from "../../contracts/environment-format";
+import type { SecretSources } from "../../private/secret-sources";
 import type { Budget } from "./budget";
 import { type Findings, Unreadable } from "./findings";
 import { isList, isMapping, type Path, type Place, type Tree } from "./tree";
@@ -15,6 +16,8 @@ export interface Reading {
   readonly folder: string;
   /** Only in a program with environments. */
   readonly environment?: EnvironmentFiles;
+  /** The program's list, which gets each file with secrets that the project names. */
+  readonly sources?: SecretSources;
 }
 
 /** The files with the secrets of the environment for which a program runs. */
@@ -23,8 +26,6 @@ export interface EnvironmentFiles {
   readonly name: string;
   /** The file that it reads in place of one with production's secrets. */
   readonly ownFile: (path: string) => string;
-  /** Whether a file has the secrets of another environment. It knows those that `ownFile` has replaced so far. */
-  readonly isOfOther: (path: string) => boolean;
 }
 
 const DEEPEST = 40;

@@ -4,9 +4,11 @@ import { extname } from "node:path";
 import { mainFileOf, marksDatabase } from "../../../lib/contracts/databases";
 import {
   type Content,
+  EMPTY_FILE,
   liesIn,
   lineage,
   parentOf,
+  sizeOf,
   type UploadEntry,
   type UploadManifest,
 } from "../../../lib/contracts/upload-format";
@@ -25,7 +27,7 @@ export type Uploaded = ReadonlyMap<string, UploadEntry>;
 /** The side of the computer that deploys. */
 export interface Local extends Pick<
   UploadManifest,
-  "root" | "entries" | "leftOut" | "mounted" | "isWritable"
+  "root" | "entries" | "leftOut" | "withdrawn" | "mounted" | "isWritable"
 > {
   /** Its `origin`. Without one, it may remove the files of any computer. */
   readonly computer?: string;
@@ -39,6 +41,8 @@ export interface Step {
   readonly from?: Content;
   /** Undefined for a removal. */
   readonly to?: UploadEntry;
+  /** Set if it removes a file with secrets. Nobody else has the content of one that a task has `changed`. */
+  readonly withdraws?: "copy" | "changed";
 }
 
 /** Why a change of this computer is not carried out. `report.ts` has a sentence for each. */
@@ -61,8 +65,6 @@ export interface Merge {
   /** The record after these steps. */
   readonly record: Uploaded;
 }
-
-const EMPTY_FILE = `file:0:${createHash("sha256").digest("hex")}`;
 
 /** A content without its mode. Many images change modes and owners at each start, which is no reason for a conflict. */
 export function plain(content: Content | undefined): Content | undefined {
@@ -113,6 +115,7 @@ class Comparison implements Merge {
   }
 
   public run(): this {
+    for (const path of this.local.withdrawn ?? []) this.withdraw(path);
     for (const old of inOrder(this.record).reverse()) if (this.hasLeft(old)) this.remove(old);
     for (const entry of inOrder(this.entries)) if (entry.database === undefined) this.put(entry);
     for (const [path, parts] of this.databases) this.putDatabase(path, parts);
@@ -124,6 +127,16 @@ class Comparison implements Merge {
       .filter(([, reason]) => ["changed", "created", "deleted", "removed"].includes(reason))
       .map(([path]) => path)
       .filter((path) => (this.entries.get(path) ?? this.uploaded.get(path))?.isOpaque);
+  }
+
+  /** A file that no upload has brought is the task's own, and stays. */
+  private withdraw(path: string): void {
+    const [old, there] = [plain(this.record.get(path)?.content), this.look(path)];
+    if (old === undefined || sizeOf(old) === undefined || old === EMPTY_FILE) return;
+    this.record.delete(path);
+    if (there === undefined || there === "folder") return;
+    this.steps.push({ path, from: there, withdraws: there === old ? "copy" : "changed" });
+    this.planned.set(path, undefined);
   }
 
   /** Whether this computer no longer has an entry, or has a folder in the place of a file, or the reverse. */

@@ -55,7 +55,6 @@ export class Environment extends Construct {
       production: production.node.id,
       stack,
       ownClusters: [],
-      replacedFiles: new Set(),
     });
     writeAtSynth(stack, (folder) => recordEnvironments(stack, folder));
     this.stack = stack;

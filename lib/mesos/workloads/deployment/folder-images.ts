@@ -1,10 +1,12 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { type ITerraformDependable } from "cdktf";
+import { type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
+import { folderPath } from "../../../contracts/artifact-folder";
 import { FOLDER_REGISTRY, type ImageBuild } from "../../../contracts/image-build";
 import { PropertyError } from "../../../errors";
 import { dropCircularWaits } from "../../../private/circular-waits";
 import { nameOn } from "../../../private/environments";
+import { SecretSources } from "../../../private/secret-sources";
 import { withMetadata } from "../../../private/with-metadata";
 import { BuildFiles } from "../images/build-files";
 import { type ImagePlan, imagePlan } from "../images/image-plan";
@@ -13,6 +15,7 @@ import { ImageStore } from "../images/image-store";
 import type { ImageFolder } from "../images/task-image";
 import { plainMesosRefusal } from "../task-properties/plain-mesos";
 import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";
+import { otherKeyFiles } from "../../ssh/host-logins";
 import { localStep } from "../../ssh/step";
 import { Preparations } from "./preparations";
 
@@ -123,6 +126,9 @@ export class FolderImages extends Construct {
   }
 
   private plan(task: Construct, source: ImageFolder): ImagePlan {
+    const { ssh } = this.launcher;
+    for (const file of [ssh.privateKeyFile, ...otherKeyFiles(ssh)])
+      if (!Token.isUnresolved(file)) SecretSources.of(task).addShared(folderPath(file), "private");
     const plan = imagePlan(task, source);
     return { ...plan, name: nameOn(this.launcher.node.scope as Construct, plan.name) };
   }

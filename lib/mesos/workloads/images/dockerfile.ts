@@ -28,6 +28,8 @@ export interface BuildStep {
   readonly sources: readonly string[];
   /** Absolute, and with a final slash if it is written as a folder. Without it, the step may change any path. */
   readonly destination?: string;
+  /** The stage or image from which it copies, and the absolute paths there. */
+  readonly from?: { readonly stage: string; readonly paths: readonly string[] };
 }
 
 /** The target stage of a Dockerfile, with the stages that it starts from. */
@@ -41,6 +43,10 @@ export interface DockerfileImage {
   /** The words of their `EXPOSE`, like `80` or `53/udp`, apart from those that depend on the base image. */
   readonly exposed: readonly string[];
   readonly steps: readonly BuildStep[];
+  /** The words of their last `ENTRYPOINT` and `CMD`, with blanks in between; absent if they have neither. */
+  readonly command?: string;
+  /** Their last `WORKDIR`, if it is known. */
+  readonly workdir?: string;
 }
 
 interface Stage {
@@ -73,8 +79,17 @@ export function readDockerfile(text: string, options: DockerfileOptions = {}): D
   if (base === undefined) return undefined;
   const build = new Build(base === "scratch" ? { env: {} } : options.base, given, lookup);
   for (const { instructions } of chain.reverse()) instructions.forEach((one) => build.follow(one));
-  const { volumes, unknownVolumes, exposed, steps } = build;
-  return { base: known(base) || undefined, volumes: [...volumes], unknownVolumes, exposed, steps };
+  const { volumes, unknownVolumes, exposed, steps, workdir, words } = build;
+  const command = [words.ENTRYPOINT, words.CMD].join(" ").trim() || undefined;
+  return {
+    base: known(base) || undefined,
+    volumes: [...volumes],
+    unknownVolumes,
+    exposed,
+    steps,
+    command,
+    workdir,
+  };
 }
 
 const PLATFORM = /^(?:TARGET|BUILD)(?:PLATFORM|OS|ARCH|VARIANT)$/;
@@ -85,9 +100,10 @@ class Build {
   public readonly unknownVolumes: string[] = [];
   public readonly exposed: string[] = [];
   public readonly steps: BuildStep[] = [];
+  public readonly words = { ENTRYPOINT: "", CMD: "" };
+  public workdir: string | undefined;
   private readonly args = new Map<string, string>();
   private readonly env: Map<string, string>;
-  private workdir: string | undefined;
 
   constructor(
     private readonly base: DockerfileOptions["base"],
@@ -112,6 +128,8 @@ class Build {
     if (keyword === "ENV")
       for (const [name, text] of variablesOf(instruction, value)) this.env.set(name, text);
     if (keyword === "WORKDIR") this.workdir = this.absolute(value(rest));
+    if (keyword === "ENTRYPOINT" || keyword === "CMD")
+      this.words[keyword] = listedWords(instruction).join(" ");
     if (keyword === "RUN") this.steps.push({ sources: [] });
     if (keyword === "COPY" || keyword === "ADD") this.copy(instruction, listedWords(instruction).map(value));
     if (keyword === "EXPOSE")
@@ -132,7 +150,9 @@ class Build {
     const isPlain =
       [...flags.keys()].every((flag) => ["chown", "chmod", "link"].includes(flag)) &&
       words.every((word) => known(word) && !changed.test(word));
+    const stage = flags.get("from");
     this.steps.push({
+      ...(stage && { from: { stage, paths: words.map((word) => posix.resolve("/", word)) } }),
       sources: isPlain ? words.map((word) => posix.resolve("/", word).slice(1) || ".") : [],
       destination: path !== undefined && /(?:^|\/)\.?$/.test(last) ? posix.join(path, "/") : path,
     });

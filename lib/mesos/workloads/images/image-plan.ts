@@ -22,14 +22,14 @@ import {
   MOST_GIB,
   scriptsWithCr,
 } from "./build-context";
+import { withoutSecrets } from "./context-secrets";
 import { DockerIgnore } from "./docker-ignore";
-import { readDockerfile } from "./dockerfile";
-import { checkEnvFile, otherEnvFiles, refuseCopiedSecrets, refuseProductionFiles } from "./env-file";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import {
   readSecrets,
-  secretPatterns,
+  listSecretFiles,
+  refuseForeignValues,
   type SecretValue,
   validateBuildSecrets,
   withOwnCache,
@@ -85,15 +85,18 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const file =
     options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
   const args = buildArguments(options);
-  const { secrets, others, exclude } = secretsOf(scope, source, folder);
+  const { secrets, others } = secretsOf(scope, source, folder);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
-    const ignored = [...IGNORED, ...otherEnvFiles(scope), ...projectRules(scope, source, folder)];
-    const { entries, lines } = listFiles(scope, folder, file, ignored, exclude);
-    refuseCopiedSecrets(scope, folder, entries, [...secrets, ...others]);
-    refuseProductionFiles(scope, folder, entries, exceptionsIn(lines));
-    if (!exceptionsIn(lines).includes(".env"))
-      checkEnvFile(scope, folder, entries, readDockerfile(dockerfile, options));
+    const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
+    const listed = listFiles(scope, folder, file, ignored, options.exclude ?? []);
+    const entries = withoutSecrets(scope, {
+      ...listed,
+      folder,
+      dockerfile,
+      options,
+      secrets: [...secrets, ...others],
+    });
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     const input = [
       dockerfile,
@@ -151,17 +154,18 @@ function ignoreFileOf(folder: string, dockerfile: string): string | undefined {
   );
 }
 
-/** The secrets of a build, those of related builds that come from variables, and `exclude` with the files of all. */
+/** The secrets of a build, and those of related builds that come from variables. The files of all join the program's list. */
 function secretsOf(scope: Construct, { project, options, otherSecrets }: ImageFolder, folder: string) {
-  const { buildSecrets = {}, exclude = [] } = options;
+  const { buildSecrets = {} } = options;
   const folders = { project, original: originalProject(scope) };
   const all = [...Object.values(buildSecrets), ...otherSecrets.map(([, secret]) => secret)];
+  listSecretFiles(scope, all, folders);
+  refuseForeignValues(scope, buildSecrets, [folders.original ?? project, folder]);
   return {
     secrets: readSecrets(scope, buildSecrets, folders),
     others: otherSecrets.flatMap(([id, { _source: source }]) =>
       "value" in source && source.value !== undefined ? { id, value: Buffer.from(source.value) } : [],
     ),
-    exclude: [...exclude, ...secretPatterns(scope, all, folder, folders)],
   };
 }
 
@@ -238,14 +242,14 @@ function projectRules(scope: Construct, { project }: ImageFolder, folder: string
   return ["**/cdktf.out", ...(isWithin ? [path.replace(/[\\*?[!#]/g, "\\$&")] : [])];
 }
 
-/** The files for the build, and the lines of `.dockerignore`. The rules themselves are not among them: the builder would apply them a second time. */
+/** The files for the build, and the paths that `.dockerignore` takes in. The rules themselves are not among them: the builder would apply them a second time. */
 function listFiles(
   scope: Construct,
   folder: string,
   dockerfile: string,
   ignored: readonly string[],
   exclude: readonly string[],
-): { entries: ContextEntry[]; lines: string[] } {
+): { entries: ContextEntry[]; exceptions: string[] } {
   const file = ignoreFileOf(folder, dockerfile);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
   let rules: DockerIgnore[];
@@ -259,7 +263,7 @@ function listFiles(
     );
   }
   const entries = listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
-  return { entries: withoutPlans(folder, entries, lines), lines };
+  return { entries: withoutPlans(folder, entries, lines), exceptions: exceptionsIn(lines) };
 }
 
 function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: readonly string[]): void {

@@ -1,16 +1,18 @@
-/** Reads the secrets of a build, and keeps their files out of it. */
+/** Reads the secrets of a build. */
 import * as fs from "node:fs";
 import { homedir, userInfo } from "node:os";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { attempt } from "../../../contracts/attempt";
-import { groupOf, PRODUCTION } from "../../../contracts/environment-format";
 import type { ListedSecret } from "../../../contracts/image-build";
+import { decodeText } from "../../../contracts/text-file";
 import { ValidationError } from "../../../errors";
-import { environmentAround, environmentsOf, hasWord } from "../../../private/environments";
+import { environmentAround, environmentsOf } from "../../../private/environments";
 import { statsOf } from "../../../private/file-kind";
+import { assignedValues } from "../../../private/passwords";
 import { hasPlaceholder } from "../../../private/placeholders";
+import { SecretSources } from "../../../private/secret-sources";
 import { invalid } from "../../../private/value-checks";
 import { BuildSecret, type BuildSecretSource } from "./build-secret";
 import { instructionsOf } from "./dockerfile-syntax";
@@ -25,6 +27,8 @@ export interface ProjectFolders {
   readonly project: string;
   readonly original?: string;
 }
+
+type FileSource = Extract<BuildSecretSource, { file: string }>;
 
 /** The limit of BuildKit. */
 const MOST_KIB = 500;
@@ -114,47 +118,53 @@ export function withOwnCache(dockerfile: string, environment: string): string {
 }
 
 /** A rehearsal has a home of its own, and its copy of the project lacks hidden files. Its builds are real, so they get the user's files. */
-function ownFile(
-  scope: Construct,
-  { file, isOfEnvironment }: Extract<BuildSecretSource, { file: string }>,
-  { project, original }: ProjectFolders,
-): string {
-  const group = groupOf(environmentAround(scope) ?? PRODUCTION);
-  const isOwn = isOfEnvironment || group === PRODUCTION || hasWord(file, group);
-  const path = resolve(original ?? project, inHome(isOwn ? file : `${file}.${group}`));
+function ownFile(scope: Construct, source: FileSource, { project, original }: ProjectFolders): string {
+  const path = resolve(original ?? project, ownName(scope, source));
   const isInHome = original !== undefined && path.startsWith(`${homedir()}/`);
   return isInHome ? join(userInfo().homedir, relative(homedir(), path)) : path;
 }
 
-function inHome(path: string): string {
-  return path.replace(/^~(?=\/)/, () => homedir());
+function ownName(scope: Construct, { file, isOfEnvironment }: FileSource): string {
+  const isOwn = isOfEnvironment || environmentAround(scope) === undefined;
+  return (isOwn ? file : SecretSources.of(scope).ownFile(file)).replace(/^~(?=\/)/, () => homedir());
+}
+
+/** Adds the files of these secrets to the program's list, so that no build gets them. A rehearsal's copy of the project has some too. */
+export function listSecretFiles(
+  scope: Construct,
+  secrets: readonly BuildSecret[],
+  { project, original = project }: ProjectFolders,
+): void {
+  for (const { _source: source } of secrets) {
+    if (!("file" in source)) continue;
+    const file = resolve(original, ownName(scope, source));
+    for (const path of [file, resolve(project, relative(original, file))])
+      SecretSources.of(scope).add(path, "private");
+  }
 }
 
 /**
- * Patterns for the files of these secrets that lie in a folder. They include those of all environments, so that each gets the same tag.
+ * Checks a secret from the shell against the `.env` files of these folders, and those that Compose files have named.
  *
- * @param folder without links in its path
+ * @throws ValidationError if its value is another environment's
  */
-export function secretPatterns(
+export function refuseForeignValues(
   scope: Construct,
-  secrets: readonly BuildSecret[],
-  folder: string,
-  { project, original = project }: ProjectFolders,
-): string[] {
-  const names = environmentsOf(scope)?.names;
-  const endings = names === undefined ? [] : [PRODUCTION, ...names].map((name) => `.${groupOf(name)}`);
-  const real = (path: string) => attempt(() => fs.realpathSync(path)) ?? path;
-  return secrets
-    .flatMap(({ _source: source }) => ("file" in source ? [inHome(source.file)] : []))
-    .map((file) => file.slice(0, file.length - (endings.find((one) => file.endsWith(one))?.length ?? 0)))
-    .flatMap((file) => ["", ...endings].map((ending) => file + ending))
-    .flatMap((file) => [
-      resolve(original, file),
-      resolve(project, relative(original, resolve(original, file))),
-    ])
-    .flatMap((path) => [join(real(dirname(path)), basename(path)), real(path)])
-    .filter((path) => !statsOf(path)?.isDirectory())
-    .map((path) => relative(folder, path))
-    .filter((path) => path.split("/")[0] !== "..")
-    .map((path) => path.replace(/[\\*?[!#]/g, "\\$&"));
+  secrets: Readonly<Record<string, BuildSecret>>,
+  folders: readonly string[],
+): void {
+  const sources = SecretSources.of(scope);
+  const read = (file: string) =>
+    new Map(assignedValues(attempt(() => decodeText(fs.readFileSync(file))) ?? ""));
+  for (const [id, { _source: source }] of Object.entries(secrets)) {
+    if (!("variable" in source) || environmentsOf(scope) === undefined) continue;
+    for (const folder of folders) sources.add(join(folder, sources.ownFile(".env")), "variables");
+    const problem = sources.foreignExport(source.variable, fromText(source).value?.toString() ?? "", read);
+    if (problem !== undefined)
+      throw new ValidationError(
+        scope,
+        `'image.buildSecrets.${id}' must be its own environment's, but ${problem}`,
+        "image",
+      );
+  }
 }

@@ -26,7 +26,7 @@ type Files = readonly (readonly [path: string, file: TaskFile])[];
  */
 export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
   const files = Object.entries(task.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
-  const archive = files.length > 0 ? packFiles(scope, task.taskName, files) : undefined;
+  const archive = files.length > 0 ? packFiles(scope, task, files) : undefined;
   const container = { ...task.container, mounts: mountSteps(scope, task, fileSteps(files, archive)) };
   if (archive === undefined) return { ...task, container };
   const [texts, secrets]: [Record<string, string>, CompleteTask["secrets"]] = [{}, { ...task.secrets }];

@@ -32,7 +32,7 @@ export class TaskFile {
    * `cdktf.out` and on the masters, where only you and root can read it.
    *
    * Symbolic links in a folder stay links, which lead to paths in the container, so nothing outside the folder is uploaded. Sockets, pipes
-   * and devices are left out.
+   * and devices are left out. So is a file from which the program reads secrets, if it is another environment's, or would be served.
    *
    * @param source its path, absolute or from the project's folder
    */
@@ -48,9 +48,20 @@ export class TaskFile {
     return new TaskFile({ secret }, options);
   }
 
+  /**
+   * The same as `fromPath`, for a caller that knows more about the container.
+   *
+   * @param isSecret whether a file in the folder is left out
+   * @internal
+   */
+  public static _fromMount(source: string, isSecret?: (file: string) => boolean): TaskFile {
+    return new TaskFile({ source, isSecret }, {});
+  }
+
   private constructor(
     /** @internal */
-    public readonly _content: { text: string } | { source: string } | { secret: TaskSecret },
+    public readonly _content:
+      { text: string } | { source: string; isSecret?: (file: string) => boolean } | { secret: TaskSecret },
     /** @internal */
     public readonly _options: TaskFileOptions,
   ) {}

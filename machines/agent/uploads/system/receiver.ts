@@ -16,7 +16,7 @@ import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";
 import { type Merge, merge, plain, type Uploaded } from "../three-way";
 import { IDLE_MS, Input } from "./input";
-import { type Earlier, KEEP_DAYS, lacksData, UploadStore } from "./upload-store";
+import { type Earlier, KEEP_DAYS, keptFile, lacksData, UploadStore } from "./upload-store";
 import { VolumeTree } from "./volume-tree";
 import { eventOutput } from "../../../../lib/contracts/step-events";
 
@@ -122,6 +122,15 @@ class Receiver {
         ? `; the agent keeps the old files for ${KEEP_DAYS} days in ${kept}`
         : "";
       if (changes !== "") this.say(changes + old);
+      for (const step of merged.steps.filter(({ path, withdraws }) => withdraws && !missed.has(path))) {
+        const place =
+          step.withdraws === "changed"
+            ? `. A task has changed it, so it stays in ${keptFile(kept, step)}`
+            : "";
+        this.say(
+          `${shownPath(request, step.path)} is removed, because others could read its secrets there; change them${place}`,
+        );
+      }
       const conflicts = new Map([
         ...merged.conflicts,
         ...[...missed].map((path) => [path, "changed"] as const),
@@ -160,14 +169,14 @@ class Receiver {
     });
   }
 
-  /** The paths that have changed since the last `settle`, with those of this merge. Databases stay. */
+  /** The paths that have changed since the last `settle`, with those of this merge. Databases stay, and secrets do not come back. */
   private earlier({ steps }: Merge, uploaded: Uploaded, kept: string): Earlier[] {
     const now = steps
       .filter(({ to }) => to?.database === undefined)
       .map(({ path }) => ({ path, entry: uploaded.get(path), kept: `${kept}/${path}` }));
     return [
       ...new Map([...now, ...(this.store.progress().earlier ?? [])].map((one) => [one.path, one])).values(),
-    ];
+    ].filter(({ path }) => !this.request.withdrawn?.includes(path));
   }
 
   private async stage(): Promise<void> {

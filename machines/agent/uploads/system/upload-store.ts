@@ -140,7 +140,7 @@ export class UploadStore {
     for (const step of steps) {
       const files = {
         staged: step.to === undefined ? "" : this.staged(step.to),
-        kept: `${kept}/${step.path}`,
+        kept: keptFile(kept, step),
       };
       if (tree.apply(step, files)) missed.delete(step.path);
       else missed.add(step.path);
@@ -169,6 +169,11 @@ export class UploadStore {
   private flush(): void {
     execFileSync("sync", ["--file-system", this.own]);
   }
+}
+
+/** The place for the old content of a step. One that exists nowhere else gets a folder whose name `tidy` takes for no time in the past. */
+export function keptFile(keptFolder: string, { path, withdraws }: Step): string {
+  return `${withdraws === "changed" ? keptFolder.replace(/[^/]*$/, "secrets-$&") : keptFolder}/${path}`;
 }
 
 function nameFor(text: string): string {

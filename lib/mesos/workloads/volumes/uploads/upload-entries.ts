@@ -6,17 +6,22 @@ import { findDatabases, isOpaque } from "../../../../contracts/databases";
 import type { FileDigest } from "../../../../contracts/file-digest";
 import { shortHash } from "../../../../contracts/short-hash";
 import { type SourceFiles } from "./source-files";
-import type { UploadEntry, UploadManifest } from "../../../../contracts/upload-format";
+import { EMPTY_FILE, type UploadEntry, type UploadManifest } from "../../../../contracts/upload-format";
 
 /** A folder with only these counts as empty. PostgreSQL would refuse to start in it. */
 const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore|DS_Store)$/;
 
-/** The entries of a source. A database of which a part cannot be read is left out as a whole. */
+/**
+ * The entries of a source. A database of which a part cannot be read is left out as a whole.
+ *
+ * @param secrets paths in the source. `files` lacks them all
+ */
 export function uploadEntries(
   { source, root, isWritable }: Pick<UploadManifest, "source" | "root" | "isWritable">,
   files: SourceFiles,
   digests: ReadonlyMap<string, FileDigest>,
-): Pick<UploadManifest, "entries" | "leftOut"> {
+  { withdrawn = [], emptied = [] }: Partial<Record<"withdrawn" | "emptied", readonly string[]>> = {},
+): Pick<UploadManifest, "entries" | "leftOut" | "withdrawn"> {
   const inVolume = (path: string) => posix.join(root, path);
   const natures = new Map(
     [...files.entries, ...files.skipped].map(({ path }) => [inVolume(path), digests.get(path)?.nature]),
@@ -39,9 +44,17 @@ export function uploadEntries(
         ...(isGroupOnly && { isGroupOnly }),
       };
     });
+  const mountPoints = emptied.filter((path) => files.excluded.includes(path));
+  const leftOut = [...files.excluded, ...files.skipped.map(({ path }) => path)].filter(
+    (path) => !mountPoints.includes(path),
+  );
   return {
-    entries: entries.filter(({ database = "" }) => !partial.has(database)),
-    leftOut: [...[...files.excluded, ...files.skipped.map(({ path }) => path)].map(inVolume), ...partial],
+    entries: [
+      ...entries.filter(({ database = "" }) => !partial.has(database)),
+      ...mountPoints.map((path) => ({ path: inVolume(path), content: EMPTY_FILE })),
+    ],
+    leftOut: [...leftOut.map(inVolume), ...partial],
+    withdrawn: withdrawn.map(inVolume),
   };
 }
 

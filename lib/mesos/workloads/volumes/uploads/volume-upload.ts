@@ -11,6 +11,7 @@ import {
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
+import { refuseLateSecrets } from "../../../../private/secret-sources";
 import { writableOutdir, writeAtSynth } from "../../../../private/synth-output";
 import { UPLOAD_OUTPUT } from "../../../../contracts/terraform-names";
 import { ValidationError } from "../../../../errors";
@@ -41,8 +42,19 @@ export interface VolumeUploadProps {
   readonly name: string;
   /** Whether a path, relative to the source, is left out. Terraform's files always are. */
   readonly isExcluded?: (path: string) => boolean;
+  /** The files with secrets that the volume must not have. */
+  readonly secrets?: UploadSecrets;
   /** Whether a task may write to any part of it. */
   readonly isWritable: boolean;
+}
+
+/** The secrets in the source of an upload. All paths are relative to it. A deploy also removes the copies of earlier uploads. */
+export interface UploadSecrets {
+  readonly isSecret: (path: string) => boolean;
+  /** The paths that are known to be secret even if this computer lacks them. */
+  readonly listed: readonly string[];
+  /** Those that get an empty file, because a task mounts its own copy there. */
+  readonly emptied: readonly string[];
 }
 
 /** A service or a job that mounts some of an upload. */
@@ -195,10 +207,16 @@ function validatePlace(scope: Construct, { volume, subPath, name }: VolumeUpload
 
 function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadManifest, "mounted"> {
   const { volume, subPath: root, source, name, isWritable, isExcluded } = props;
+  const { isSecret = () => false, listed: known = [], emptied = [] } = props.secrets ?? {};
   const outdir = resolve(App.of(scope).outdir);
   const upload = { name, source, root, isWritable, folder: volume._place.folder };
   try {
-    const files = listSource(source, (path) => join(source, path) === outdir || isExcluded?.(path) === true);
+    const files = listSource(
+      source,
+      (path) => join(source, path) === outdir || isExcluded?.(path) === true || isSecret(path),
+    );
+    const taken = files.entries.flatMap(({ path }) => (path && props.secrets ? join(source, path) : []));
+    refuseLateSecrets(scope, "volumes", taken, (file) => isSecret(file.slice(source.length + 1)));
     const skipped = files.skipped.map(({ path, reason }) => `${JSON.stringify(join(name, path))} ${reason}`);
     const rest = skipped.length > MOST_NAMED ? `, and ${skipped.length - MOST_NAMED} more` : "";
     if (skipped.length > 0)
@@ -207,7 +225,11 @@ function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadMani
       );
     const key = sha256(`${scope.node.path} ${source}`).slice(0, 16);
     const cache = writableOutdir(scope) && join(outdir, "upload-digests", `${key}.json`);
-    const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache));
+    const withdrawn = [...new Set([...known, ...files.excluded.filter(isSecret)])];
+    const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache), {
+      withdrawn,
+      emptied,
+    });
     const { length } = listed.entries.filter(({ content }) => content !== "folder");
     const total = `${length} ${length === 1 ? "file" : "files"} (${sizeText(files.bytes)})`;
     return { ...upload, ...listed, total, version: versionOf(listed.entries, upload.folder) };

@@ -1,0 +1,145 @@
+/** Finds out which paths of a container its web server hands out as files. It knows the usual servers, and reads their settings. */
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join, posix } from "node:path";
+import { attempt } from "../contracts/attempt";
+import { isWithin, statsOf } from "./file-kind";
+
+/** A file or a folder of this computer, and its path in a container. */
+export interface Placement {
+  readonly source: string;
+  readonly target: string;
+}
+
+/** The facts about a container that show what it serves. */
+export interface Container {
+  /** The name of its image, or of that one's base image. */
+  readonly image: string;
+  readonly placements: readonly Placement[];
+  /** More of them, which count only for the server's settings. */
+  readonly others?: readonly Placement[];
+  /** Settings that are in no such file, like its Dockerfile. */
+  readonly texts?: readonly string[];
+  /** Its whole command line. */
+  readonly command?: string;
+  readonly workdir?: string;
+}
+
+/** The folder that the images of PHP and of most applications in PHP serve. */
+const PHP_ROOT = "/var/www/html";
+
+/** With those of nginx, httpd and Caddy. All serve hidden files too. */
+const DEFAULT_ROOTS = [PHP_ROOT, "/usr/share/nginx/html", "/usr/local/apache2/htdocs", "/usr/share/caddy"];
+
+const SETTINGS_FOLDERS = [
+  ...["nginx", "caddy", "frankenphp", "apache2", "httpd", "lighttpd"].map((name) => `/etc/${name}`),
+  ...["/usr/local/apache2", "/usr/local/openresty/nginx", "/opt/bitnami/nginx"].map((home) => `${home}/conf`),
+];
+
+/** A root in the settings of nginx, Caddy, Apache or lighttpd, or in a variable like `APACHE_DOCUMENT_ROOT`. */
+const ROOT =
+  /(?:(?:^|[{;])\s*(?:root(?:[ \t]+\*)?|alias)|(?:document[_-]?|web)root)[ \t=]+["']?(\/[^\s"';$]*)(?=[\s"';]|$)/gim;
+
+/** Comments, and the block of nginx for the challenges of a certificate authority, whose root serves nothing else. */
+const IDLE_SETTINGS = /^[ \t]*#.*|\blocation\b[^{\n]*acme-challenge[^}]*\}/gm;
+
+/** The commands that serve their working directory, or the folder in an option. With a script as its router, PHP does not. */
+const FILE_SERVER = /\b(?:http\.server|http-server|file-server|php -S(?!.*\.php\b)|httpd -f)(?=\s|$)(.*)/;
+const FOLDER_OPTION = /(?:^ |\s(?:-[dth]|--root|--directory)[ =])(?![-\d])([\w./-]+)(?=\s|$)/;
+
+const WEB_SERVER = /nginx|apache|httpd|caddy|openresty/;
+const NO_WEB_SERVER = /fpm|\b(?:cli|composer|node|python|ruby)\b/;
+
+/** The folders in which frameworks have all that is public. */
+const PUBLIC = [
+  "public",
+  ...["web", "webroot", "docroot", "pub", "public_html"].map((one) => `${one}/index.php`),
+];
+
+/** A rule of nginx or Apache that denies `.env`, or all hidden files. */
+const DENIAL =
+  /^\s*(?:location|<Files|<Location|RedirectMatch|RewriteRule)[^\n]*(?:\\\.(?:\(\?!|\.\*|["'\s>{])|\.\(?[\w|]*\benv\b)(?:[^}<]*?\b(?:deny|denied|return 40\d)\b|(?<=RedirectMatch 40.*)|.*\[.*\bF\b)/im;
+
+const LARGEST_TEXT_BYTES = 2 ** 18;
+
+/** The working directory of an image with a web server. For others it is the root folder, as far as we know. */
+export function workdirOf(image: string): string {
+  if (/php.*(?:apache|fpm)|wordpress/.test(image)) return PHP_ROOT;
+  return image.includes("httpd") ? "/usr/local/apache2" : image.includes("caddy") ? "/srv" : "/";
+}
+
+/** The folders that a container serves. */
+export class WebFolders {
+  private readonly settings: string;
+  private readonly roots: readonly string[];
+
+  constructor(private readonly container: Container) {
+    const { image, texts = [], command = "", workdir = workdirOf(image) } = container;
+    const files = SETTINGS_FOLDERS.flatMap((folder) => this.sourcesOf(folder)).flatMap(filesIn);
+    this.settings = [...texts, ...files.map(textOf)].join("\n").replace(IDLE_SETTINGS, "");
+    const [, options] = FILE_SERVER.exec(command) ?? [];
+    const named = [
+      ...[...this.settings.matchAll(ROOT)].map(([, root = ""]) => root),
+      ...(options === undefined ? [] : [FOLDER_OPTION.exec(options)?.[1] ?? "."]),
+    ].flatMap((root) => (posix.resolve(workdir, root) === "/" ? [] : posix.resolve(workdir, root)));
+    const isServer = WEB_SERVER.test(image) || !NO_WEB_SERVER.test(image);
+    const isReplaced = (root: string) =>
+      named.some((one) => isWithin(one, root)) || (root === PHP_ROOT && this.hasPublicFolder(root));
+    this.roots = [...named, ...DEFAULT_ROOTS.filter((root) => isServer && !isReplaced(root))];
+  }
+
+  /** The path in the container at which a file of this computer is served, if there is any. */
+  public servedPath(file: string): string | undefined {
+    return this.container.placements
+      .flatMap(({ source, target }) =>
+        isWithin(file, source) ? posix.join(target, file.slice(source.length)) : [],
+      )
+      .find((path) => this.roots.some((root) => isWithin(path, root)) && !this.isGuarded(path));
+  }
+
+  /** Whether the container's own code seems to read the `.env` at this path. Among the servers above, only PHP has any code. */
+  public reads(path: string): boolean {
+    const { image } = this.container;
+    if (basename(path) !== ".env" || (WEB_SERVER.test(image) && !/php|wordpress|drupal|joomla/.test(image)))
+      return false;
+    return this.sourcesOf(posix.dirname(path)).some((folder) =>
+      (attempt(() => readdirSync(folder)) ?? [])
+        .filter((name) => /^composer\.json$|\.php$/.test(name))
+        .some((name) => /dotenv|laravel|["'/]\.env["']/i.test(textOf(join(folder, name)))),
+    );
+  }
+
+  /** A rule of the server counts only for a file that cannot be left out. It is easily overridden by another. */
+  private isGuarded(path: string): boolean {
+    if (!this.reads(path)) return false;
+    const isApache = !this.container.image.includes("nginx");
+    const rules = isApache ? this.sourcesOf(`${posix.dirname(path)}/.htaccess`).map(textOf) : [];
+    return [this.settings, ...rules].some((text) => DENIAL.test(text));
+  }
+
+  /** Frameworks such as Laravel cannot run unless the server has their public folder as its root. */
+  private hasPublicFolder(root: string): boolean {
+    const has = (name: string) => this.sourcesOf(`${root}/${name}`).some((one) => statsOf(one) !== undefined);
+    return PUBLIC.some(has) && !["index.php", "index.html"].some(has);
+  }
+
+  /** The paths of this computer that are at or below a path of the container. */
+  private sourcesOf(path: string): string[] {
+    const { placements, others = [] } = this.container;
+    return [...placements, ...others].flatMap(({ source, target }) => {
+      if (isWithin(path, target)) return join(source, posix.relative(target, path));
+      return isWithin(target, path) ? source : [];
+    });
+  }
+}
+
+function filesIn(path: string): string[] {
+  const names = attempt(() => readdirSync(path, { recursive: true, encoding: "utf8" }));
+  return names?.map((name) => join(path, name)) ?? [path];
+}
+
+function textOf(file: string): string {
+  const stats = statsOf(file);
+  return (
+    (stats?.isFile() && stats.size <= LARGEST_TEXT_BYTES && attempt(() => readFileSync(file, "utf8"))) || ""
+  );
+}
