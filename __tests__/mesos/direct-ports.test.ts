@@ -48,7 +48,7 @@ describe("a task that takes a port of the routers", () => {
       ssh: { privateKeyFile: "~/.ssh/home" },
     });
     new MesosTask(stack, "Proxy", { cluster, ...PROXY });
-    const lines = JSON.stringify(stack.toTerraform()).match(/published \S+ tcp \d+/g);
+    const lines = JSON.stringify(stack.toTerraform()).match(/published (?!port)\S+ tcp \d+/g);
 
     expect([...new Set(lines)]).toEqual(["published in tcp 80", "published to-task tcp 443"]);
   });

@@ -215,6 +215,7 @@ describe("Teardown", () => {
     const imported = testStack();
     importedCluster(imported, {});
     expect(Object.keys(configurationOf(imported).resource.terraform_data)).toEqual([
+      expect.stringContaining("Cluster_Launcher_Exposure_"),
       expect.stringContaining("Cluster_Launcher_Format_"),
       expect.stringContaining("Cluster_Launcher_Teardown_Launcher_"),
       expect.stringContaining("Cluster_Launcher_Teardown_Services_"),
