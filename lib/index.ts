@@ -56,6 +56,7 @@ export { TaskLink, TaskLinkOptions } from "./mesos/workloads/task-properties/tas
 export { RouteCertificate } from "./mesos/workloads/task-properties/route-certificate";
 export {
   PathMatch,
+  RouteProtocol,
   RouteRateLimit,
   RouteRedirect,
   TaskRoute,

@@ -9,6 +9,7 @@ import {
   MesosTask,
   type MesosTaskProps,
   RouteCertificate,
+  RouteProtocol,
   type RouterOptions,
   type TaskRoute,
 } from "../../lib";
@@ -224,6 +225,16 @@ describe("the routes of a task", () => {
       "'routes.rateLimits.path' must be within the route */api",
       { path: "/api", rateLimits: [{ requests: 1, path: "/apis" }] },
     ],
+    ["'routes.rateLimits.methods' must hold a method", { rateLimits: [{ requests: 1, methods: [] }] }],
+    [
+      "'routes.rateLimits.methods' must be methods in capitals",
+      { rateLimits: [{ requests: 1, methods: ["post"] }] },
+    ],
+    ["'routes.protocol' must be", { protocol: "grpc" as never }],
+    [
+      "'routes.healthPath' must not be given with RouteProtocol.HTTP2",
+      { protocol: RouteProtocol.HTTP2, healthPath: "/" },
+    ],
     ["'routes.responseTimeoutSec' must be a whole number from 1 to 3600", { responseTimeoutSec: 3601 }],
     ["'routes.certificate' must be made by RouteCertificate", { certificate: "none" as never }],
     ["'routes.certificate' must come with 'host'", { certificate: RouteCertificate.automatic() }],
@@ -333,6 +344,16 @@ describe("the routes of a task", () => {
     });
 
     expect(cluster.node.findAll().flatMap(({ node }) => node.validate())).toEqual([]);
+  });
+
+  it("cannot have HTTP/2 behind a load balancer that sends HTTP/1.1", () => {
+    const stack = testStack();
+    const cluster = testCluster(stack, { agentCount: 1, router: OFFICE });
+    addTask(cluster, { routes: [{ protocol: RouteProtocol.HTTP2 }] });
+    expect(cluster.node.validate()).toEqual([]);
+    new LoadBalancer(stack, "Balancer", { cluster, port: 80, ...OFFICE });
+
+    expect(cluster.node.validate()).toEqual([expect.stringContaining("use a NetworkLoadBalancer")]);
   });
 
   it("need no certificate behind a load balancer that ends HTTPS", () => {

@@ -15,6 +15,9 @@ export const CONFIGURATION_HEADER = "x-configuration";
 /** Header that distinguishes a router's 404 from an application's. */
 export const NO_ROUTE_HEADER = "x-no-route";
 
+/** Header of a router's 502 on a route for HTTP/2. Some gRPC servers drop every request that is not gRPC. */
+export const MAYBE_GRPC_HEADER = "x-maybe-grpc";
+
 /** The most proxies in a row that a router passes over to find the client. */
 export const MOST_PROXIES = 8;
 

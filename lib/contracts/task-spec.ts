@@ -185,6 +185,8 @@ export interface RouteSpec {
     readonly methods?: readonly string[];
   }[];
   readonly responseTimeoutSec?: number;
+  /** Absent for HTTP/1.1. */
+  readonly protocol?: "http2";
   readonly requestLog?: false;
   /** The other environments, whose `environmentHosts` get 404. Only a route of production with a wildcard or without a host has this. */
   readonly environments?: readonly string[];

@@ -65,7 +65,7 @@ export const PROPERTY_NAMES = {
   TaskLinkOptions: "port:number protocol:PortProtocol startAfter:boolean restartAfter:boolean",
   TaskRoleProps: "cluster:IMesosCluster statements:TaskRoleStatement[] managedPolicyArns:{} permissionsBoundary roleName path description provider:TerraformProvider",
   TaskRoleStatement: "actions:[] notActions:[] resources:[] notResources:[] effect:StatementEffect conditions:any sid",
-  TaskRoute: "host path pathMatch:PathMatch taskPath port:number healthPath redirectTo redirects:RouteRedirect[] cidrs:[] password user htpasswd bypasses:[] requestHeaders:{} responseHeaders:{} compress:boolean unavailablePage rateLimits:RouteRateLimit[] responseTimeoutSec:number requestLog:boolean certificate:RouteCertificate",
+  TaskRoute: "host path pathMatch:PathMatch taskPath port:number protocol:RouteProtocol healthPath redirectTo redirects:RouteRedirect[] cidrs:[] password user htpasswd bypasses:[] requestHeaders:{} responseHeaders:{} compress:boolean unavailablePage rateLimits:RouteRateLimit[] responseTimeoutSec:number requestLog:boolean certificate:RouteCertificate",
   TaskTmpfs: "path sizeMiB:number mode owner",
   TaskUlimit: "soft:number hard:number",
   TaskVolume: "volume:IVolume path readOnly:boolean subPath allowConcurrentWriters:boolean",

@@ -15,6 +15,7 @@ import type { NamedFault } from "./rehearsal-faults";
 import type { RehearsalStep, RehearsedService } from "./rehearsal-report";
 import type { RehearsedProject } from "./rehearsed-project";
 import { serviceStatus } from "./service-status";
+import { routerAdvice } from "./router/advice";
 import { PublishedPorts } from "./router/published-ports";
 import { openFront } from "./front";
 
@@ -110,7 +111,12 @@ export class Play {
     }
     await this.look();
     this.printServices();
-    for (const advice of this.project.account.advice()) this.options.print(advice);
+    const { account } = this.project;
+    const ofRouters = account
+      .routers()
+      .flatMap((name) => account.machine(name)?.root ?? [])
+      .flatMap(routerAdvice);
+    for (const advice of [...account.advice(), ...new Set(ofRouters)]) this.options.print(advice);
     if (this.services.length === 0 && this.declaresServices()) {
       this.options.print("no service was started, although the stacks declare some");
       return false;

@@ -29,6 +29,7 @@ describe("nginx-proxy", () => {
     [{ LETSENCRYPT_HOST: HOST }, [`https://${HOST}: web, port 3000, sets headers`]],
     [{ LETSENCRYPT_HOST: HOST, HTTPS_METHOD: "nohttps" }, [`http://${HOST}: web, port 3000`]],
     [{ VIRTUAL_PATH: "/api/", VIRTUAL_DEST: "/" }, [`http://${HOST}/api/: web, port 3000, changes the path`]],
+    [{ VIRTUAL_PROTO: "grpc" }, [`http://${HOST}: web, port 3000, HTTP/2`]],
     [{ NETWORK_ACCESS: "internal" }, [`http://${HOST}: web, port 3000, only for some networks`]],
     [
       { VIRTUAL_HOST_MULTIPORTS: "a.lan:\nb.lan: {/x: {port: 81}}" },

@@ -142,6 +142,12 @@ describe("a middleware", () => {
     expect(route?.rateLimits).toEqual(requests === 0 ? undefined : [{ requests, periodSec }]);
   });
 
+  it("sends HTTP/2 to a service with the scheme h2c", () => {
+    expect(routesOf(labelled("services.web.loadbalancer.server.scheme=h2c"))).toMatchObject([
+      { port: 3000, protocol: "http2" },
+    ]);
+  });
+
   it("strips a prefix only where it is, and needs both lists of a chain", () => {
     const parts = [
       "a.ipallowlist.sourcerange=10.0.0.0/8,2001:db8:1::/48,fd00::/8",

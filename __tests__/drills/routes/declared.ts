@@ -9,15 +9,18 @@ export interface Declared extends HostAddresses {
   readonly stopsFirst?: boolean;
   /** Whether `notes` also has a second name, a redirect and a path with a password. */
   readonly moreRoutes?: boolean;
+  /** With a version, there is also a gRPC server `echo`. */
+  readonly echoVersion?: string;
   /** With this schedule, a job `tick` takes the place of the database. */
   readonly jobSchedule?: string;
 }
 
-/** Host names of the two applications, and those that come with `moreRoutes`. */
+/** Host names of the applications, and those that come with `moreRoutes`. */
 export const NAMES = {
   notes: "notes.example.com",
   wiki: "wiki.example.org",
   second: "notes.example.net",
+  echo: "echo.example.com",
   redirected: "www.notes.example.com",
 } as const;
 

@@ -5,6 +5,7 @@ import {
   type HostCluster,
   MesosJob,
   MesosTask,
+  RouteProtocol,
   type TaskRoute,
   UpdateStrategy,
 } from "../../../lib";
@@ -63,6 +64,11 @@ function main(): void {
     links,
     routes: [{ host: NAMES.wiki, port: 8080 }],
   });
+  if (declared.echoVersion !== undefined)
+    new MesosTask(cluster, "Echo", {
+      ...notesTask(cluster, "echo", declared.echoVersion, 50051, "echo-server.js"),
+      routes: [{ host: NAMES.echo, port: 50051, protocol: RouteProtocol.HTTP2 }],
+    });
   app.synth();
 }
 

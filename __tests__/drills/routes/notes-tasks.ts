@@ -20,12 +20,13 @@ export function databaseTask(cluster: HostCluster, volume: IVolume): MesosTaskPr
   };
 }
 
-/** A task that runs application.js, which keeps notes in that database. */
+/** A task that runs a program of this folder. The default one keeps notes in that database. */
 export function notesTask(
   cluster: HostCluster,
   taskName: string,
   version: string,
   port: number,
+  program = "application.js",
 ): MesosTaskProps {
   return {
     cluster,
@@ -33,7 +34,7 @@ export function notesTask(
     image: NODE_IMAGE,
     cpus: 0.1,
     memoryMiB: 128,
-    command: ["/usr/bin/node", "--eval", fs.readFileSync(path.join(__dirname, "application.js"), "utf8")],
+    command: ["/usr/bin/node", "--eval", fs.readFileSync(path.join(__dirname, program), "utf8")],
     environment: { VERSION: version, PORT: String(port), DATABASE: `database.${TASK_DOMAIN}` },
   };
 }

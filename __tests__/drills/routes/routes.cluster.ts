@@ -9,6 +9,7 @@ import { bash, mustSucceed, runScript } from "../lab-cluster";
 import { POSTGRES } from "../volumes/declared";
 import { NAMES, NOTES, SHARED_ADDRESS } from "./declared";
 import { ROUTE_EVENTS, type RouteEvent } from "./events";
+import { GRPC_DRILL } from "./grpc";
 import { Load } from "./load";
 import { RoutedStack } from "./routed-stack";
 import { TRAFFIC_DRILLS } from "./traffic";
@@ -47,6 +48,7 @@ describeCluster(
       "`sock-shop status` and the metrics show the requests of each route",
       showsRequests,
     );
+    drill.each([GRPC_DRILL]);
     drill("route-shared-address", "the shared address moves when its agent loses power", moveAddress);
   },
 );

@@ -154,6 +154,7 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
       return [
         member(title),
         [title, "number", route.port, { part: "port" }],
+        [title, "name", route.protocol, { part: "protocol" }],
         [title, "name", route.pathMatch, { part: "pathMatch" }],
         [title, "name", route.taskPath, { part: "taskPath" }],
         [title, "name", route.redirectTo, { part: "redirectTo" }],

@@ -1,6 +1,11 @@
 /** Finds out why a URL does not work from this computer. */
 import { BlockList, isIPv4 } from "node:net";
-import { NO_ROUTE_HEADER, REPLICAS_HEADER, STATE_PATH } from "../../../lib/contracts/router";
+import {
+  MAYBE_GRPC_HEADER,
+  NO_ROUTE_HEADER,
+  REPLICAS_HEADER,
+  STATE_PATH,
+} from "../../../lib/contracts/router";
 import { MAINTENANCE_HEADER } from "../../../lib/contracts/traffic-rules";
 import type { Network, Reply } from "./network";
 import { isLimited, type Page, type Site, usesRouteCidrs } from "./site";
@@ -86,8 +91,8 @@ async function answerCauses(
   }
   if (status === 404 && hasHeader(text, NO_ROUTE_HEADER))
     return [`The router does not have this route (status 404); see ${STATUS}.`];
-  // Maintenance is on purpose.
-  return status >= 500 && !hasHeader(text, MAINTENANCE_HEADER)
+  // Maintenance is on purpose, and a gRPC server need not answer a GET.
+  return status >= 500 && !hasHeader(text, MAINTENANCE_HEADER) && !hasHeader(text, MAYBE_GRPC_HEADER)
     ? [`It answers with status ${status}; see ${STATUS}, and the service's logs.`]
     : [];
 }

@@ -118,6 +118,7 @@ function effectOf(route: Answer, target: string | undefined): string {
   const parts = [
     target === undefined ? `port ${route.port}` : `redirects to ${target}`,
     route.pathMatch === PathMatch.EXACT && "only this path",
+    route.protocol && "HTTP/2",
     route.htpasswd && "with a login",
     route.cidrs && "only for some networks",
     route.rateLimits && "limits requests",

@@ -8,6 +8,7 @@ import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../..
 import { backendName, type Route, titleOf } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { acl, type ClientSettings, networkCheck, proxies, strangers } from "./haproxy-clients";
+import { CLIENT_SEC, clientSec, http2, RESPONSE_SEC } from "./haproxy-http2";
 import {
   ACME_CHALLENGE,
   admission,
@@ -76,6 +77,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...routes.flatMap(userList),
     ...routes.flatMap(limitTables),
     frontend(around),
+    `  timeout client ${clientSec(routes)}s`,
     ...logging(
       around.requestLog !== false,
       Boolean(around.trustedProxies?.length || around.edgeProxies?.length),
@@ -98,6 +100,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
       ...guards(route, index, around.certified.has(route.host)),
       ...maintenance(route),
       ...changes(route),
+      ...http2(route),
       ...answers(route),
     ]),
     "",
@@ -123,11 +126,10 @@ function general(paths: RouterPaths, hasUsers: boolean): string {
 defaults
   mode http
   timeout connect 1s
-  # longer than the 60 seconds for which an application load balancer keeps idle connections
-  timeout client 75s
-  timeout http-keep-alive 75s
+  timeout client ${CLIENT_SEC}s
+  timeout http-keep-alive ${CLIENT_SEC}s
   timeout http-request 10s
-  timeout server 5m
+  timeout server ${RESPONSE_SEC}s
   timeout tunnel 1h
   retries 5
   option redispatch 1

@@ -11,6 +11,7 @@ import {
 import type { Route } from "../../runtime/router/routes";
 import { logFormat } from "../request-log/lines";
 import { quoted } from "./haproxy-changes";
+import { IS_GRPC } from "./haproxy-http2";
 
 /** One subscriber has a whole /64 of IPv6 addresses. */
 const COUNTED_CLIENT = "var(txn.client),ipmask(32,64)";
@@ -114,7 +115,7 @@ export function maintenance(route: Route): string[] {
 /** Over HTTP/2, HAProxy cancels a stream whose body has not arrived yet, and the client then drops the answer. */
 function refusal(answer: string, test: string): string[] {
   return [
-    `  http-request wait-for-body time 5s if ${test} { fc_http_major eq 2 }`,
+    `  http-request wait-for-body time 5s if ${test} { fc_http_major eq 2 } !${IS_GRPC}`,
     `  http-request return status ${answer} if ${test}`,
   ];
 }

@@ -38,7 +38,15 @@ export function rowsOfLines(text: string): Rows<string> {
 
 export interface DeclaredRoute extends Pick<
   RouteSpec,
-  "taskPath" | "port" | "redirectTo" | "cidrs" | "page" | "rateLimits" | "responseTimeoutSec" | "requestLog"
+  | "taskPath"
+  | "port"
+  | "redirectTo"
+  | "cidrs"
+  | "page"
+  | "rateLimits"
+  | "responseTimeoutSec"
+  | "protocol"
+  | "requestLog"
 > {
   /** A name, `*.NAME`, or none for all others. */
   readonly host?: string;

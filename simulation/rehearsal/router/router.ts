@@ -6,6 +6,7 @@ import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { Machine } from "../machine";
 import type { StandIn } from "../stand-in/stand-ins";
+import { NO_HTTP2 } from "./advice";
 import { isLoggedIn, leavesPath, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
@@ -174,6 +175,7 @@ export class Router {
     if (this.refuses(route, configuration.limits, client, request, response)) return;
     const redirect = redirectOf(route, headers.host ?? "", url);
     if (redirect !== undefined) response.writeHead(redirect[0], { Location: redirect[1] }).end();
+    else if (route.protocol === "http2") plain(response, 421, `${NO_HTTP2}.`);
     else this.pass(route, routes, request, response, passage).catch(() => response.destroy());
   }
 

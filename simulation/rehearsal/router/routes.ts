@@ -4,7 +4,10 @@ import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../..
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
-export interface Route extends Pick<RouteSpec, "rateLimits" | "responseTimeoutSec" | "requestLog"> {
+export interface Route extends Pick<
+  RouteSpec,
+  "rateLimits" | "responseTimeoutSec" | "protocol" | "requestLog"
+> {
   readonly task: string;
   readonly environments?: readonly string[];
   readonly host?: string | null;

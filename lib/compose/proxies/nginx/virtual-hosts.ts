@@ -1,4 +1,5 @@
 /** Reads the variables of nginx-proxy and acme-companion: https://github.com/nginx-proxy/nginx-proxy/blob/main/docs/README.md */
+import { RouteProtocol } from "../../../mesos/workloads/task-properties/task-route";
 import type { ComposeService } from "../../planning/service";
 import { Fatal } from "../../reading/findings";
 import { membersOf } from "../../reading/tree";
@@ -31,6 +32,7 @@ interface Location {
   readonly host: string;
   readonly path: string;
   readonly port: number;
+  readonly isGrpc: boolean;
   readonly taskPath?: string;
 }
 
@@ -89,6 +91,7 @@ function rulesOf(group: readonly Location[], nginx: Nginx): ProxyRule[] {
     .find(({ value }) => value !== "external");
   const route = {
     port,
+    ...(location.isGrpc && { protocol: RouteProtocol.HTTP2 }),
     taskPath,
     // Other routes go without it: gunicorn refuses a request if a proxy in between has changed only X-Forwarded-Proto.
     ...(hasTls && { requestHeaders: { "X-Forwarded-Ssl": "on" } }),
@@ -173,10 +176,10 @@ function locationsOf(service: ComposeService, around: Surroundings): Location[] 
     );
   return all.map(([host, options]) => {
     const [path, port, dest, proto] = ["path", "port", "dest", "proto"].map((key) => options.get(key));
-    if (proto !== undefined && proto.value !== "http")
+    if (proto !== undefined && !["http", "grpc"].includes(proto.value))
       throw new Refusal(
         proto,
-        "the cluster's router sends only plain HTTP/1.1; use a port that serves that, or put a web server in front of the service",
+        "the cluster's router sends only plain HTTP or gRPC; use a port that serves that, or put a web server in front of the service",
       );
     return {
       service,
@@ -185,6 +188,7 @@ function locationsOf(service: ComposeService, around: Surroundings): Location[] 
       host: hostFrom(host, origin),
       path: path ? pathFrom(path.value, path) : "/",
       port: port ? portFrom(port) : defaultPort(service, origin, around),
+      isGrpc: proto?.value === "grpc",
       taskPath: dest?.value ? pathFrom(dest.value, dest) : undefined,
     };
   });

@@ -1,4 +1,5 @@
 /** Finds the middlewares and services that a router of Traefik names. */
+import { RouteProtocol, type TaskRoute } from "../../../mesos/workloads/task-properties/task-route";
 import { mostReplicasOf } from "../../planning/resources";
 import type { ComposeService } from "../../planning/service";
 import type { Surroundings } from "../proxy-rule";
@@ -103,7 +104,16 @@ export class Definitions {
   }
 
   /** @throws Refusal if the routers cannot send requests as Traefik would */
-  public port(service: ComposeService, settings: Settings, rule: Setting): number {
+  public target(
+    service: ComposeService,
+    settings: Settings,
+    rule: Setting,
+  ): Pick<TaskRoute, "port" | "protocol"> {
+    const isH2c = settings.get("loadbalancer.server.scheme")?.value === "h2c";
+    return { port: this.port(service, settings, rule), ...(isH2c && { protocol: RouteProtocol.HTTP2 }) };
+  }
+
+  private port(service: ComposeService, settings: Settings, rule: Setting): number {
     settings.only(
       /^loadbalancer(?:$|\.(?:server\.(?:port|scheme)$|passhostheader$|sticky|healthcheck|responseforwarding))/,
     );
@@ -113,10 +123,10 @@ export class Definitions {
       balancer.get("server.scheme"),
       balancer.find(/^healthcheck/),
     ];
-    if (scheme !== undefined && scheme.value !== "http")
+    if (scheme !== undefined && !["http", "h2c"].includes(scheme.value))
       throw new Refusal(
         scheme,
-        "the cluster's router sends only plain HTTP/1.1; use a port that serves that, or give the service routes: [] and publishedPorts",
+        "the cluster's router sends only plain HTTP or h2c; use a port that serves that, or give the service routes: [] and publishedPorts",
       );
     if (balancer.flag("passhostheader") === false)
       throw new Refusal(

@@ -209,7 +209,7 @@ class Routers {
       if (upgrades) return undefined;
       if (found.redirectTo !== undefined) return found;
       if (service !== undefined)
-        return { ...found, port: this.definitions.port(service, backend.settings, rule) };
+        return { ...found, ...this.definitions.target(service, backend.settings, rule) };
       if (found.redirects === undefined) return undefined;
       throw new Refusal(
         rule,

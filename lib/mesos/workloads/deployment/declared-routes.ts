@@ -4,7 +4,7 @@ import { ValidationError } from "../../../errors";
 import { ROUTER_PORTS } from "../../../contracts/ports";
 import type { RouterOptions } from "../../node/router-options";
 import { isRouted } from "../task-definitions/routing";
-import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
+import { hasPublicName, hostOf, RouteProtocol, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSettings } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
 import { directPortWarnings, webPortProblems } from "./direct-ports";
@@ -37,6 +37,7 @@ export class DeclaredRoutes {
         ...this.loops(inApp.get(root) ?? []),
         ...this.problems(),
         ...this.exposedPasswords(),
+        ...this.http2Problems(),
         ...(routers ? webPortProblems(routers) : []),
       ],
     });
@@ -132,6 +133,17 @@ export class DeclaredRoutes {
         `clear text; give ${fix}, or accept that with certificate: RouteCertificate.none(), or by removing TLS from a proxy's labels`
       );
     });
+  }
+
+  private http2Problems(): string[] {
+    if (this.routers?.balancer?.proxies === undefined) return [];
+    return [...this.routes]
+      .filter(([, { route }]) => route.protocol === RouteProtocol.HTTP2)
+      .map(
+        ([title, { path }]) =>
+          `${path}: 'routes.protocol' must be HTTP1 behind a LoadBalancer, which sends HTTP/1.1 to the routers, got HTTP2 for ${title}; ` +
+          "use a NetworkLoadBalancer",
+      );
   }
 
   private loops(others: readonly DeclaredRoutes[]): string[] {

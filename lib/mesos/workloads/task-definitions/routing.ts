@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { RouteSpec, Routing } from "../../../contracts/task-spec";
 import { forwardings } from "../task-properties/published-port";
-import { hasPublicName, hostOf, pathOf, type TaskRoute } from "../task-properties/task-route";
+import { hasPublicName, hostOf, pathOf, RouteProtocol, type TaskRoute } from "../task-properties/task-route";
 import { TaskSecret } from "../task-properties/task-secret";
 import type { TaskSettings } from "../task-properties/task-rules";
 
@@ -33,6 +33,7 @@ export function routingOf(spec: TaskSettings, environments?: readonly string[]):
       isPublic: hasPublicName(route),
       rateLimits: limitsOf(route),
       responseTimeoutSec: route.responseTimeoutSec,
+      protocol: route.protocol === RouteProtocol.HTTP2 ? "http2" : undefined,
       requestLog: route.requestLog === false ? false : undefined,
       environments: (route.host ?? "*").startsWith("*") ? environments?.toSorted() : undefined,
       ...extensions(route),

@@ -13,6 +13,7 @@ import {
   pathOf,
   redirectTarget,
   routedPorts,
+  RouteProtocol,
   type TaskRoute,
   titleOf,
 } from "./task-route";
@@ -59,6 +60,10 @@ const TEXTS = {
     form: new RegExp(`^(?:${Object.values(PathMatch).join("|")})$`),
     rule: "PathMatch.PREFIX or PathMatch.EXACT",
   },
+  protocol: {
+    form: new RegExp(`^(?:${Object.values(RouteProtocol).join("|")})$`),
+    rule: "RouteProtocol.HTTP1 or RouteProtocol.HTTP2",
+  },
   healthPath: { form: /^\/[!-~]{0,1023}$/, rule: 'a path like "/health", in printable ASCII' },
   redirectTo: {
     form: new RegExp(`^(?=.{1,512}$)https?://${NAME}(?::\\d{1,5})?${PATH}$`, "i"),
@@ -90,6 +95,7 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     validatePage(scope, route.unavailablePage);
     validateRedirect(scope, route);
     validateRedirects(scope, route);
+    validateProtocol(scope, route);
     validateHeaders(scope, route);
     validateCertificate(scope, route);
   }
@@ -195,9 +201,9 @@ function validatePage(scope: Construct, page: string | undefined): void {
 function validateRedirect(scope: Construct, route: TaskRoute): void {
   const { redirectTo } = route;
   if (redirectTo === undefined) return;
-  const other = (["port", "healthPath", "unavailablePage", "taskPath", "responseTimeoutSec"] as const).find(
-    (name) => route[name] !== undefined,
-  );
+  const other = (
+    ["port", "protocol", "healthPath", "unavailablePage", "taskPath", "responseTimeoutSec"] as const
+  ).find((name) => route[name] !== undefined);
   if (other !== undefined) {
     throw new ValidationError(
       scope,
@@ -209,6 +215,15 @@ function validateRedirect(scope: Construct, route: TaskRoute): void {
     const fix = "HTTP is redirected to HTTPS without that";
     throw invalid(scope, "routes.redirectTo", `lead away from ${titleOf(route)}`, redirectTo, fix);
   }
+}
+
+function validateProtocol(scope: Construct, { protocol, healthPath }: TaskRoute): void {
+  if (protocol !== RouteProtocol.HTTP2 || healthPath === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'routes.healthPath' must not be given with RouteProtocol.HTTP2, got ${shown(healthPath)}; Mesos checks with HTTP/1.1, so leave it out, ` +
+      "or give the task a 'healthCheck': HealthCheck.exec(…) for a probe in its image, or HealthCheck.http(…) if it speaks HTTP/1.1 too",
+  );
 }
 
 function validateCertificate(scope: Construct, { certificate, host }: TaskRoute): void {

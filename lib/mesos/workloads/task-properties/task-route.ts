@@ -9,6 +9,14 @@ export enum PathMatch {
   EXACT = "exact",
 }
 
+/** The protocol in which the routers send the requests of a route to its task, without TLS. */
+export enum RouteProtocol {
+  /** HTTP/1.1, with WebSockets. */
+  HTTP1 = "http1",
+  /** HTTP/2 (h2c), with streams in both directions and trailers. gRPC needs it. */
+  HTTP2 = "http2",
+}
+
 /** A redirect for some URLs of a route. */
 export interface RouteRedirect {
   /**
@@ -96,6 +104,14 @@ export interface TaskRoute {
    * @default - the task's only port in `ports`
    */
   readonly port?: number;
+  /**
+   * Protocol that the task speaks at `port`. Visitors can use HTTP/1.1 and HTTP/2 with both.
+   *
+   * `RouteProtocol.HTTP2` cannot have a `healthPath`, because Mesos checks with HTTP/1.1, and does not work behind a `LoadBalancer`.
+   *
+   * @default RouteProtocol.HTTP1
+   */
+  readonly protocol?: RouteProtocol;
   /**
    * Path that a healthy replica answers with a status from 200 to 399. It becomes the task's `healthCheck`, and only replicas that pass it get
    * requests.
@@ -196,6 +212,9 @@ export interface TaskRoute {
   /**
    * Seconds in which the task must begin to answer, from 1 to 3,600. The visitor then gets the status 504. An answer that pauses for that
    * long is cut off.
+   *
+   * With `RouteProtocol.HTTP2`, a stream may be without messages for that long; pings do not count. The routers then also wait that long,
+   * instead of 75 seconds, for a visitor of any route who stalls in the middle of a request.
    *
    * @default 300
    */

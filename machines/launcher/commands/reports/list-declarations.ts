@@ -72,6 +72,7 @@ function routesOf(host: Host, name: string): Routes | undefined {
     taskPath: more.taskPath,
     rateLimits: more.rateLimits,
     responseTimeoutSec: more.responseTimeoutSec,
+    protocol: more.protocol,
     requestLog: more.requestLog,
     environments: more.environments,
     cidrs,
