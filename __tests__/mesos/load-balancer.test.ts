@@ -62,6 +62,7 @@ describe("LoadBalancer", () => {
         {
           load_balancer_type: "application",
           internal: false,
+          ip_address_type: "ipv4",
           subnets: [1, 2].map((zone) =>
             expect.stringMatching(new RegExp(`^\\$\\{aws_subnet.Network_Public_Zone${zone}_\\w+.id\\}$`)),
           ),

@@ -239,6 +239,7 @@ describe("MesosCluster", () => {
           subnet_id: expect.stringContaining("Network_Public_Zone1_"),
           vpc_security_group_ids: [expect.stringContaining("Cluster_Firewall_Agents_")],
           associate_public_ip_address: true,
+          ipv6_address_count: 0,
           root_block_device: { ...volume, volume_size: 50, tags: tags("agent-1") },
           tags: tags("agent-1"),
           depends_on: [

@@ -50,6 +50,7 @@ describe("Network", () => {
           enable_dns_hostnames: true,
           enable_dns_support: true,
           tags: tags("vpc"),
+          lifecycle: { ignore_changes: ["assign_generated_ipv6_cidr_block"] },
         },
       ]);
     });

@@ -38,7 +38,7 @@ function routerLine(plan: ClusterPlan, acmeEmail?: string): string {
       "},",
     ].join("\n  ");
   if (plan.isPublic)
-    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
+    return `router: { cidrs: ["0.0.0.0/0", "::/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
   return `router: { cidrs: ${ownNetworks(plan)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;
 }
 

@@ -30,6 +30,8 @@ export interface RouterReport {
   readonly running?: boolean;
   readonly routes?: readonly RouteState[];
   readonly ports?: readonly PortState[];
+  /** Addresses at which it serves IPv6 visitors; absent if there are none. */
+  readonly ipv6Addresses?: readonly string[];
   readonly uncertified?: readonly { readonly host: string; readonly reason: string }[];
 }
 
@@ -40,7 +42,11 @@ export async function askRouters(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
 ): Promise<RouterReport[]> {
-  if (!replicas.some(({ routed }) => routed)) return [];
+  return replicas.some(({ routed }) => routed) ? routerReports(cluster) : [];
+}
+
+/** Asks the routers and the masters. Machines that do not answer are left out. */
+export async function routerReports(cluster: DeployedCluster): Promise<RouterReport[]> {
   const hosts = new Set([...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters]);
   return (await onEach(cluster, [...hosts], ROUTER_STATUS)).flatMap(({ host, status, stdout }) =>
     status === 0 ? inScope(cluster, { ...(JSON.parse(stdout) as object), host }) : [],
@@ -51,6 +57,11 @@ function inScope(cluster: DeployedCluster, report: RouterReport): RouterReport {
   if (cluster.scope === undefined) return report;
   const isOwn = ({ task }: { readonly task: string }) => isInScope(cluster, task);
   return { ...report, routes: report.routes?.filter(isOwn), ports: report.ports?.filter(isOwn) };
+}
+
+/** The addresses at which the routers serve IPv6 visitors. */
+export function ipv6Addresses(reports: readonly RouterReport[]): string[] {
+  return reports.flatMap((report) => (report.routes?.length ? (report.ipv6Addresses ?? []) : []));
 }
 
 /** Each route once, with the requests of all routers. */
@@ -95,13 +106,15 @@ function dateOf(seconds: number): string {
   return new Date(seconds * 1000).toISOString().slice(0, 10);
 }
 
-/** The problems of routers and certificates, each with its fix. */
+/** The problems of routers and certificates, each with its fix, and the addresses for AAAA records. */
 export function routeRemarks(reports: readonly RouterReport[], now = Date.now()): string[] {
   const ending = routeStates(reports).filter(
     ({ certificate, certificateEnd: end }) =>
       certificate === "own" && (end ?? 0) < now / 1000 + CERTIFICATE_DAYS * 86_400,
   );
+  const addresses = ipv6Addresses(reports);
   return [
+    ...(addresses.length > 0 ? [`for IPv6 visitors, point AAAA records to ${addresses.join(", ")}`] : []),
     ...reports
       .filter(({ running }) => running === false)
       .map(

@@ -16,12 +16,11 @@ const UNSEEN = [
   "iam:TagRole",
   "ec2:CreateTags",
   // another setting, another type of machine, or another version of this library
-  "ec2:AssociateIamInstanceProfile",
+  "ec2:*IamInstanceProfile",
   "ec2:AttachNetworkInterface",
   "ec2:CreateLaunchTemplateVersion",
   "ec2:DeleteTags",
   "ec2:DetachNetworkInterface",
-  "ec2:DisassociateIamInstanceProfile",
   "ec2:Modify*",
   "ec2:MonitorInstances",
   "ec2:Replace*",
@@ -29,6 +28,9 @@ const UNSEEN = [
   "ec2:StopInstances",
   "ec2:UnmonitorInstances",
   "ec2:UpdateSecurityGroupRuleDescriptions*",
+  // turning IPv6 on and off, for the VPC and its subnets, and for machines
+  "ec2:*CidrBlock",
+  "ec2:*Ipv6Addresses",
   "iam:UntagInstanceProfile",
   "iam:UntagRole",
   "iam:UpdateAssumeRolePolicy",

@@ -1,4 +1,4 @@
-/** The addresses of visitors, which may be IPv6 behind a proxy. */
+/** The addresses of visitors, which may be IPv6. */
 import { formatAddress, parseAddress } from "./ipv4";
 
 /**

@@ -16,6 +16,12 @@ export interface MachineAttachment {
   readonly subnetId?: string;
   readonly securityGroupIds?: string[];
   readonly publicAddress?: boolean;
+  /**
+   * Number of IPv6 addresses of the machine's own interface. The provider changes it in place.
+   *
+   * @default - as many as it has, or as its subnet assigns
+   */
+  readonly ipv6Count?: number;
 }
 
 /** Properties for `Machine`. */
@@ -89,7 +95,7 @@ export class Machine extends Construct {
   constructor(scope: Construct, id: string, props: MachineProps) {
     super(scope, id);
     this.declared = props;
-    const { networkInterfaceId, subnetId, securityGroupIds, publicAddress } = props.attachment;
+    const { networkInterfaceId, subnetId, securityGroupIds, publicAddress, ipv6Count } = props.attachment;
     const name = tags(props.owner, props.part);
     this.name = name.Name as string;
     this.instance = new AwsInstance(this, "Resource", {
@@ -103,6 +109,7 @@ export class Machine extends Construct {
       subnetId,
       vpcSecurityGroupIds: securityGroupIds,
       associatePublicIpAddress: publicAddress,
+      ipv6AddressCount: ipv6Count,
       // Otherwise each plan prints 15 KB of base64 for each new machine.
       userDataBase64: Fn.sensitive(props.userDataBase64),
       // With a hop limit of 1, tokens of the metadata service cannot cross the overlay's bridge, so containers cannot use the

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateKind } from "../private/property-kinds";
 import { parseNetwork } from "../contracts/ipv4";
-import { isIpv6Cidr } from "./ipv6";
+import { byFamily, isIpv6Cidr } from "./ipv6";
 import { invalid, validateCount, validateKnownList } from "../private/value-checks";
 
 const MOST_NETWORKS = 1000;
@@ -12,11 +12,27 @@ const MOST_NETWORKS = 1000;
  * Refuses texts that are not networks. If the list is a token (a Terraform variable), the variable's own
  * validation checks it.
  */
-export function validateCidrs(scope: Construct, property: string, cidrs: string[]): void {
+export function validateCidrs(
+  scope: Construct,
+  property: string,
+  cidrs: string[],
+  { allowsIpv6 = false } = {},
+): void {
   if (Token.isUnresolved(cidrs)) return;
-  for (const cidr of cidrs) {
+  const { ipv4, ipv6 } = byFamily(cidrs);
+  for (const cidr of ipv4) {
     if (!Token.isUnresolved(cidr) && parseNetwork(cidr) === undefined) {
       throw invalid(scope, property, 'hold networks like "203.0.113.7/32"', cidr);
+    }
+  }
+  for (const cidr of ipv6) {
+    if (!allowsIpv6) {
+      const fix = "remove it, as only routes serve IPv6";
+      throw invalid(scope, property, 'hold networks like "203.0.113.7/32"', cidr, fix);
+    }
+    if (!isIpv6Cidr(cidr)) {
+      const fix = "for one address, end it with /128";
+      throw invalid(scope, property, 'hold networks like "2001:db8:1::/48"', cidr, fix);
     }
   }
 }
@@ -32,14 +48,7 @@ export function validateNetworks(
   if (cidrs === undefined) return;
   validateKnownList(scope, property, cidrs);
   validateCount(scope, property, cidrs, MOST_NETWORKS);
-  for (const cidr of cidrs) {
-    if (!allowsIpv6 || Token.isUnresolved(cidr) || !cidr.includes(":"))
-      validateCidrs(scope, property, [cidr]);
-    else if (!isIpv6Cidr(cidr)) {
-      const fix = "for one address, end it with /128";
-      throw invalid(scope, property, 'hold networks like "2001:db8:1::/48"', cidr, fix);
-    }
-  }
+  validateCidrs(scope, property, cidrs, { allowsIpv6 });
 }
 
 /** Checks the networks that may use a route, if any are given. An empty list would admit nobody. */

@@ -1,7 +1,15 @@
-/** IPv6 networks. Only routes know them, because a proxy in front of the routers may report such an address for a visitor. */
+/** IPv6 networks. Only the visitors of routes are in them: machines and tasks talk IPv4. */
 import { isIPv6 } from "node:net";
+import { Token } from "cdktf";
 
 const BITS = 128;
+
+/** The networks of a list by their family. Values that only Terraform knows count as IPv4, because IPv6 needs other resources. */
+export function byFamily(cidrs: string[]): { ipv4: string[]; ipv6: string[] } {
+  if (Token.isUnresolved(cidrs)) return { ipv4: cidrs, ipv6: [] };
+  const ipv6 = cidrs.filter((one) => !Token.isUnresolved(one) && one.includes(":"));
+  return { ipv4: cidrs.filter((one) => !ipv6.includes(one)), ipv6 };
+}
 
 /** The bits that all addresses of a network begin with, as zeros and ones; `undefined` unless the text is an IPv6 network or address. */
 export function ipv6Prefix(text: string): string | undefined {

@@ -8,7 +8,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { followProvider, chosenProvider } from "../private/aws-provider";
 import { requireAwsProvider } from "../private/aws-provider-version";
-import { addCheck, keepAttribute } from "../private/kept-value";
+import { addCheck, ignoreChanges, keepAttribute } from "../private/kept-value";
 import { validateOwnerName } from "../private/owner-name";
 import { tags } from "../private/tags";
 import { Cidr, formatCidr, parseNetwork } from "../contracts/ipv4";
@@ -16,7 +16,7 @@ import { CidrAllocator } from "./cidr-allocator";
 import type { FlowLogs } from "./flow-logs";
 import { ImportedNetwork, NetworkAttributes } from "./imported-network";
 import type { ZoneSubnet } from "./zone-subnet";
-import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
+import { FIXED_SUBNET_PREFIX, longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
 import { plural } from "../contracts/plural";
 import { checkedProps } from "../private/checked-props";
@@ -100,6 +100,8 @@ export interface NetworkProps {
  *
  * The range is cut into 16 blocks, so that a new zone moves no subnet: one for the masters, 6 for public and 6 for private subnets. There
  * are no VPC endpoints.
+ *
+ * It gets an IPv6 range from Amazon once `router.cidrs` of a cluster has an IPv6 network, and keeps that range. Private subnets have none.
  */
 export class Network extends Construct implements INetwork {
   /**
@@ -127,6 +129,7 @@ export class Network extends Construct implements INetwork {
   public readonly _formerSubnets: string[];
   readonly #allocator: CidrAllocator;
   readonly #vpc: AwsVpc;
+  readonly #publicSubnets: PublicSubnets;
   readonly #subnets: ZoneSubnet[];
 
   constructor(scope: Construct, id: string, props: NetworkProps) {
@@ -155,6 +158,7 @@ export class Network extends Construct implements INetwork {
       { ...common, cidrs: cidrs.publicCidrs },
       gateway.id,
     );
+    this.#publicSubnets = publicSubnets;
     this.publicSubnetIds = publicSubnets.subnetIds;
     this.publicRouteTableIds = this.availabilityZones.map(() => publicSubnets.routeTableId);
 
@@ -177,6 +181,34 @@ export class Network extends Construct implements INetwork {
 
   public allocateSubnetCidrs(count: number): string[] {
     return this.#allocator.allocate(count);
+  }
+
+  /**
+   * Gives the VPC an IPv6 range, and each public subnet a /64 of it.
+   *
+   * @internal
+   */
+  public _addIpv6(): void {
+    const { lifecycle } = this.#vpc;
+    this.#vpc.assignGeneratedIpv6CidrBlock = true;
+    const followed = [lifecycle?.ignoreChanges ?? []].flat().filter((name) => name !== HAS_IPV6);
+    this.#vpc.lifecycle = { ...lifecycle, ignoreChanges: followed };
+    this.#publicSubnets.addIpv6((zone) => this.#ipv6Range(zone));
+  }
+
+  /**
+   * The IPv6 range for a subnet from `allocateSubnetCidrs`. It needs `_addIpv6`.
+   *
+   * @internal
+   */
+  public _ipv6RangeFor(allocated: string): string {
+    const [subnet, vpc] = [allocated, this.vpcCidr].map(parseNetwork) as [Cidr, Cidr];
+    return this.#ipv6Range(MAX_ZONES + (subnet.first - vpc.first) / 2 ** (32 - FIXED_SUBNET_PREFIX));
+  }
+
+  /** One of the 256 networks of size /64 in Amazon's /56. */
+  #ipv6Range(index: number): string {
+    return Fn.cidrsubnet(this.#vpc.ipv6CidrBlock, 8, index);
   }
 
   /**
@@ -208,6 +240,8 @@ function formerSubnets(owner: string, { publicSubnetIds, privateSubnetIds }: INe
   return [...names("public", publicSubnetIds.length), ...names("private", privateSubnetIds.length)];
 }
 
+const HAS_IPV6 = "assign_generated_ipv6_cidr_block";
+
 function createVpc(scope: Construct, owner: string, cidrBlock: string): AwsVpc {
   requireAwsProvider(scope);
   const vpc = new AwsVpc(scope, "Resource", {
@@ -216,6 +250,8 @@ function createVpc(scope: Construct, owner: string, cidrBlock: string): AwsVpc {
     enableDnsSupport: true,
     tags: tags(owner, "vpc"),
   });
+  // When IPv6 is turned off again, the provider leaves the subnets their ranges, and AWS then refuses to take that of the VPC.
+  ignoreChanges(vpc, HAS_IPV6);
   new AwsDefaultSecurityGroup(scope, "DefaultSecurityGroup", {
     vpcId: vpc.id,
     tags: tags(owner, "default-closed"),

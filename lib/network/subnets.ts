@@ -4,6 +4,7 @@ import { Route as AwsRoute } from "@cdktf/provider-aws/lib/route";
 import { RouteTable as AwsRouteTable } from "@cdktf/provider-aws/lib/route-table";
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
+import { childOf } from "../private/shared-children";
 import { tags } from "../private/tags";
 import { ZoneSubnet } from "./zone-subnet";
 
@@ -24,7 +25,12 @@ export class PublicSubnets extends Construct {
   public readonly internetAccess: ITerraformDependable[];
   public readonly zones: ZoneSubnet[];
 
-  constructor(scope: Construct, id: string, props: SubnetsProps, gatewayId: string) {
+  constructor(
+    scope: Construct,
+    id: string,
+    props: SubnetsProps,
+    private readonly gatewayId: string,
+  ) {
     super(scope, id);
     const table = new AwsRouteTable(this, "RouteTable", {
       vpcId: props.vpcId,
@@ -39,6 +45,17 @@ export class PublicSubnets extends Construct {
     this.subnetIds = this.zones.map(({ subnetId }) => subnetId);
     this.routeTableId = table.id;
     this.internetAccess = [route, ...this.zones.map(({ association }) => association)];
+  }
+
+  /** Gives each subnet an IPv6 range, and routes IPv6 to the internet. */
+  public addIpv6(rangeOf: (zone: number) => string): void {
+    for (const [zone, subnet] of this.zones.entries()) subnet.addIpv6(rangeOf(zone));
+    const { routeTableId, gatewayId } = this;
+    childOf(
+      this,
+      "Ipv6Route",
+      (id) => new AwsRoute(this, id, { routeTableId, destinationIpv6CidrBlock: "::/0", gatewayId }),
+    );
   }
 }
 

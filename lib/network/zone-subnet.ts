@@ -46,6 +46,14 @@ export class ZoneSubnet extends Construct {
     });
   }
 
+  /**
+   * Gives it an IPv6 range. Machines get no address from it unless they ask: with `assign_ipv6_address_on_creation`, the provider would
+   * replace the subnet at each change of the range.
+   */
+  public addIpv6(cidr: string): void {
+    this.subnet.ipv6CidrBlock = cidr;
+  }
+
   /** Refuses another zone, as it would replace the subnet and all machines in it. */
   public keepZone(): void {
     const { zone } = this.props;

@@ -113,6 +113,7 @@ function site(routes: string, more: Partial<Site> = {}): Site {
     cidrs: ["0.0.0.0/0"],
     uncertified: new Map(),
     ownAddress: async () => "198.51.100.4",
+    ipv6Addresses: async () => [],
     ...more,
   };
 }
@@ -182,6 +183,9 @@ it.each<[string, number[], RegExp, Partial<Site>]>([
   ],
   ["old.test", [], /points old.test to 192.0.2.2, .* is at 192.0.2.1\.$/, {}],
   ["both.test", [], /also points both.test to 2001:db8::1.*\n.*certificate/, {}],
+  ["both.test", [], /^[^\n]*\n[^\n]*certificate[^\n]*$/, { ipv6Addresses: async () => ["2001:db8::1"] }],
+  ["both.test", [], /also points both.test to 2001:db8::1/, { ipv6Addresses: async () => ["2001:db8::2"] }],
+  ["both.test", [], /^[^\n]*\n[^\n]*certificate[^\n]*$/, { fronts: ["http://both.test"] }],
   ["new.test", [], /test\n.*not accept the certificate .* on order/, {}],
   [
     "new.test",
@@ -260,6 +264,7 @@ it("an internal load balancer that is out of reach gets a hint, unless it must a
     isOnAws: true,
     uncertified: new Map<string, string>(),
     ownAddress: async () => undefined,
+    ipv6Addresses: async () => [],
   };
   const outside: Network = {
     request: async () => ({ code: 28, text: "", error: "" }),

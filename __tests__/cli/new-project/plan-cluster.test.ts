@@ -69,7 +69,7 @@ describe("new --host", () => {
 
   it.each([
     [["--address", "192.0.2.1", "--address", "10.1.0.0/16"], '["192.0.2.1/32", "10.1.0.0/16"]'],
-    [["--public"], '["0.0.0.0/0"]'],
+    [["--public"], '["0.0.0.0/0", "::/0"]'],
   ])("connects to nothing with a key and %j", async (options, cidrs) => {
     createKey("mine");
     const around = world();
@@ -83,10 +83,10 @@ describe("new --host", () => {
   it.each([[["--hosts"]], [[]]])(
     "opens the example with %j to everyone only with --public",
     async (options) => {
-      const open = 'router: { cidrs: ["0.0.0.0/0"]';
+      const open = 'router: { cidrs: ["0.0.0.0/0"';
 
       expect(await programFor(options)).not.toContain(open);
-      expect(await programFor([...options, "--public"])).toContain(open);
+      expect(await programFor([...options, "--public"])).toContain('router: { cidrs: ["0.0.0.0/0", "::/0"]');
     },
   );
 
@@ -231,6 +231,7 @@ describe("new --domain", () => {
 
       const router = /router: \{[^}]*/.exec(program)?.[0] ?? "";
       expect(router).toContain('cidrs: ["0.0.0.0/0"');
+      expect(router.includes("::/0")).toBe(cidrs === "");
       // On the router, they also cover the tasks that the user adds.
       expect(/routeCidrs: (.*?, )/.exec(router)?.[1] ?? "").toBe(cidrs.replace("cidrs: ", ""));
       expect(program).toContain('routes: [{ host: "blog.example.com", port: ');

@@ -11,6 +11,8 @@ export interface Declared extends HostAddresses {
   readonly moreRoutes?: boolean;
   /** With a version, there is also a gRPC server `echo`. */
   readonly echoVersion?: string;
+  /** IPv6 networks for `router.cidrs`. */
+  readonly ipv6Cidrs?: readonly string[];
   /** With this schedule, a job `tick` takes the place of the database. */
   readonly jobSchedule?: string;
 }

@@ -29,7 +29,7 @@ function main(): void {
   const cluster = addHostCluster(app, declared, {
     clusterName: "notes",
     router: {
-      cidrs: ["0.0.0.0/0"],
+      cidrs: ["0.0.0.0/0", ...(declared.ipv6Cidrs ?? [])],
       acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
       sharedAddress: SHARED_ADDRESS,
       requestLogMiB: LOG_MIB,

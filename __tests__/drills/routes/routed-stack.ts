@@ -45,7 +45,7 @@ export class RoutedStack {
   private constructor(
     public readonly project: SimulatedProject<Lab>,
     public readonly hosts: readonly PlainHost[],
-    private readonly ca: string,
+    public readonly ca: string,
     private readonly print: (line: string) => void,
   ) {
     this.declared = { ...addressesByRole(hosts), version: "1", replicas: 3, port: 3000 };

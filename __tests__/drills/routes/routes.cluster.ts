@@ -10,6 +10,7 @@ import { POSTGRES } from "../volumes/declared";
 import { NAMES, NOTES, SHARED_ADDRESS } from "./declared";
 import { ROUTE_EVENTS, type RouteEvent } from "./events";
 import { GRPC_DRILL } from "./grpc";
+import { serveIpv6 } from "./ipv6";
 import { Load } from "./load";
 import { RoutedStack } from "./routed-stack";
 import { TRAFFIC_DRILLS } from "./traffic";
@@ -42,6 +43,11 @@ describeCluster(
       { beforeDeploy: true },
     );
     drill.each(TRAFFIC_DRILLS);
+    drill(
+      "route-ipv6",
+      "a visitor over IPv6 is served, logged, limited and blocked, and no task restarts",
+      serveIpv6,
+    );
     drill.each(ROUTE_EVENTS.map(underLoad));
     drill(
       "route-requests",

@@ -22,7 +22,7 @@ interface Logged {
 }
 
 /** The lines of JSON that a command prints. */
-async function printed<Line>({ project }: RoutedStack, line: string): Promise<Line[]> {
+export async function printed<Line>({ project }: RoutedStack, line: string): Promise<Line[]> {
   const { code, stdout, output } = await trySockShop(project, [...line.split(" "), "--json"]);
   if (code !== 0) throw new Error(`${line} ended with ${code}:\n${output}`);
   return (stdout.match(/.+/g) ?? []).map((one) => JSON.parse(one) as Line);

@@ -223,9 +223,9 @@ describe("HostCluster", () => {
         ...[5050, 5052, 2181, 2888, 3888].map(
           (port) => `iifname { "weave", "datapath" } ip saddr 10.40.0.0/13 tcp dport ${port} accept`,
         ),
-        "tcp dport 6783 accept",
-        "udp dport 6783-6784 accept",
-        "meta l4proto 50 accept",
+        "meta nfproto ipv4 tcp dport 6783 accept",
+        "meta nfproto ipv4 udp dport 6783-6784 accept",
+        "meta nfproto ipv4 meta l4proto 50 accept",
         "}",
         "}",
         "",
@@ -306,7 +306,13 @@ describe("HostCluster", () => {
         const cluster = clusterOf({ host: "192.168.1.12" });
 
         expect(weaveRules(cluster)).toEqual(
-          firewall ? ["tcp dport 6783 accept", "udp dport 6783-6784 accept", "meta l4proto 50 accept"] : [],
+          firewall
+            ? [
+                "meta nfproto ipv4 tcp dport 6783 accept",
+                "meta nfproto ipv4 udp dport 6783-6784 accept",
+                "meta nfproto ipv4 meta l4proto 50 accept",
+              ]
+            : [],
         );
         expect(cluster.portsToOpen.join()).toContain("tcp 6783");
       });

@@ -63,14 +63,33 @@ describe("set-up-router on an agent that has another version of the router", () 
     expect(box.read("synced")).toBe("--file-system\n");
   });
 
-  it("refuses IPv6 networks on a kernel without IPv6, and leaves the router as it is", async () => {
+  it("installs a router with IPv6 networks on a kernel without IPv6, and says what it serves", async () => {
     box.write("upload/settings.json", '{ "ipv6Cidrs": ["192.0.2.0/24", "::/0"] }');
 
     expect(await install()).toMatchObject({
-      code: 1,
-      stderr: expect.stringMatching(/::\/0.*IPv6 turned off/),
+      code: 0,
+      stderr: expect.stringMatching(/IPv6 turned off.*only the IPv4/),
     });
-    expect([installed(), box.calls("systemctl")]).toEqual([EARLIER, []]);
+    expect(installed()).toContain("lib/agent.js");
+  });
+
+  it.each([
+    ["check", 0],
+    ["check-ipv6", 1],
+  ])("%s exits with %i for a program at port 80 of an IPv6 address", async (verb, code) => {
+    box.command("ss", `echo 'LISTEN 0 511 [2001:db8::1]:80 *:* users:(("nginx",pid=9999999,fd=3))'`);
+
+    expect((await box.run(box.path("upload/bin/set-up-router"), [verb])).code).toBe(code);
+  });
+
+  it("keeps the machine's own connections on IPv4 if it is told to", async () => {
+    box.command("nft", "");
+
+    expect((await box.run(box.path("upload/bin/set-up-router"), ["install", "--only-ipv4-out"])).code).toBe(
+      0,
+    );
+    expect(installed()).toContain("lib/only-ipv4.nft");
+    expect(box.read("steps")).toContain("restart mesos-router-only-ipv4.service");
   });
 
   it.each([

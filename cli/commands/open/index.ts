@@ -3,7 +3,7 @@ import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { portStates } from "../../../client/cluster/published-ports";
 import { askReplicas } from "../../../client/cluster/replicas";
-import { askRouters, type RouterReport, routeStates } from "../../../client/cluster/routes";
+import { askRouters, ipv6Addresses, type RouterReport, routeStates } from "../../../client/cluster/routes";
 import { isAwsInstance, urlsOf } from "../../../client/cluster/urls";
 import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
@@ -94,6 +94,7 @@ async function checkRoutes(cluster: DeployedCluster, reports: readonly RouterRep
     isOnAws: [...cluster.instanceIds.values()].some(isAwsInstance),
     uncertified: new Map(lacking.map(({ host, reason }) => [host, reason])),
     ownAddress: () => ownAddress(cluster),
+    ipv6Addresses: async () => ipv6Addresses(reports),
   };
   const { warnings, maintenance } = await checkUrls(site, network);
   progress(

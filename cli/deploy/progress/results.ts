@@ -1,5 +1,6 @@
 import { FOR_SCRIPTS } from "../../../lib/contracts/terraform-names";
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
+import { ipv6Addresses, routerReports } from "../../../client/cluster/routes";
 import {
   DESCRIBING_OUTPUTS,
   hasDeclared,
@@ -109,7 +110,11 @@ export class Results {
       if (cluster === undefined) return [];
       // without an ssh-agent of our own, which might ask for a passphrase
       const login = () => clusterOf(cluster, stackFolder(project, serving.stack));
-      const live = { uncertified: this.uncertified, ownAddress: async () => ownAddress(login()) };
+      const live = {
+        uncertified: this.uncertified,
+        ownAddress: async () => ownAddress(login()),
+        ipv6Addresses: async () => ipv6Addresses(await routerReports(login())),
+      };
       const { warnings, hints, maintenance } = await checkUrls(
         { ...declaredSite(serving, cluster, services), ...live },
         network,

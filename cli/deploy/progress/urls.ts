@@ -164,7 +164,7 @@ export function declaredSite(
   { routes, cidrs, routeCidrs }: ServingCluster,
   cluster: ClusterOutput,
   services: readonly string[] = [],
-): Omit<Site, "uncertified" | "ownAddress"> {
+): Omit<Site, "uncertified" | "ownAddress" | "ipv6Addresses"> {
   return {
     routes: routes
       .filter(

@@ -82,11 +82,14 @@ async function answerCauses(
   // HAProxy's page for `http-request deny`
   if (status === 403 && text.includes("Request forbidden by administrative rules")) {
     const address = (await site.ownAddress()) ?? "your address";
+    const ipv6 = site.cidrs?.some((one) => one.includes(":"))
+      ? ", and your IPv6 network if you have one"
+      : "";
     const isShared = usesRouteCidrs(route, site);
     const setting = isShared ? "The cluster's router.routeCidrs" : "The route's cidrs";
     const otherwise = isShared === undefined ? " If the route has none, add it to router.routeCidrs." : "";
     return [
-      `${setting} do not allow this computer (status 403). To open it from here, add ${address} to them.${otherwise}`,
+      `${setting} do not allow this computer (status 403). To open it from here, add ${address} to them${ipv6}.${otherwise}`,
     ];
   }
   if (status === 404 && hasHeader(text, NO_ROUTE_HEADER))
@@ -100,7 +103,7 @@ async function answerCauses(
 async function dnsCauses(
   name: string,
   { reply, isOwnName, isRouter }: { reply: Reply; isOwnName: boolean; isRouter: boolean },
-  { fronts, agents }: Site,
+  { fronts, agents, proxy, ipv6Addresses }: Site,
   network: Network,
 ): Promise<string[]> {
   const hosts = fronts.map((url) => new URL(url).hostname);
@@ -115,8 +118,15 @@ async function dnsCauses(
   const [found = [], ...lists] = await Promise.all(
     [name, ...hosts, ...agents].map((one) => network.lookUp(one)),
   );
-  // routers do not listen on IPv6
-  const ours = lists.flat().filter((address) => isIPv4(address));
+  // An agent's name may have an AAAA record although its router serves no IPv6. Published ports never do.
+  const ofBalancers = lists.filter(
+    (_, index) => index < hosts.length && !agents.includes(hosts[index] ?? ""),
+  );
+  const mayBeIpv6 = proxy === undefined && !found.every((address) => isIPv4(address));
+  const ours = [
+    ...lists.flat().filter((address) => isIPv4(address)),
+    ...(mayBeIpv6 ? [...ofBalancers.flat(), ...(await ipv6Addresses())] : []),
+  ];
   const others = found.filter((address) => !ours.includes(address));
   if (others.length === 0 || ours.length === 0) return [];
   if (others.length < found.length)

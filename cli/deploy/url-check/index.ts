@@ -22,6 +22,7 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
   const ownAddress = once(async () =>
     network.isSimulated ? undefined : site.ownAddress().catch(() => undefined),
   );
+  const ipv6Addresses = once(async () => site.ipv6Addresses().catch(() => []));
   const shared: Network = {
     request: once((url, options) => network.request(url, options)),
     lookUp: once((name) => network.lookUp(name)),
@@ -30,6 +31,7 @@ export async function checkUrls(site: Site, network: Network): Promise<Findings>
   const siteOf = ({ route }: Page): Site => ({
     ...site,
     ownAddress,
+    ipv6Addresses,
     ...(route?.proxy !== undefined && { proxy: route.proxy, cidrs: route.cidrs }),
   });
   const causes = await Promise.all(pages.map((page) => causesOf(page, siteOf(page), shared)));

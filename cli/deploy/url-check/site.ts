@@ -25,6 +25,8 @@ export interface Site extends Pick<DeployedCluster, "fronts" | "internalFronts" 
   readonly proxy?: string;
   /** The masters' reasons why host names have no certificate. */
   readonly uncertified: ReadonlyMap<string, string>;
+  /** Asks the routers for the addresses at which they serve IPv6. */
+  readonly ipv6Addresses: () => Promise<readonly string[]>;
   /** Asks a machine for the IPv4 address from which this computer connects. */
   readonly ownAddress: () => Promise<string | undefined>;
 }

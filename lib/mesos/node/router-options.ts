@@ -3,6 +3,9 @@ export interface RouterOptions {
   /**
    * Networks that may use the routes, like `["0.0.0.0/0"]`. The firewall opens both ports to them: those of the agents, or those of a
    * `NetworkLoadBalancer`. With an empty list they stay closed, unless you open them yourself. Each published port has networks of its own.
+   *
+   * With an IPv6 network, such as `"::/0"`, the routers serve IPv6 too. It must be a literal. On AWS, the cluster's `Network` and its agents
+   * then get IPv6 addresses, and no machine is replaced.
    */
   readonly cidrs: string[];
   /**

@@ -247,6 +247,19 @@ def _(former, self, subnet_id):
     return former(self, subnet_id)
 
 
+# DescribeSubnets can filter by the association of an IPv6 range, whose state is a text.
+@instead_of(subnets.Subnet, "get_filter_value")
+def _(former, self, name, method=None):
+    if name == "ipv6-cidr-block-association.association-id":
+        return list(self.ipv6_cidr_block_associations)
+    return former(self, name, method)
+
+
+subnets.Subnet.ipv6_cidr_block_association_set = property(
+    lambda self: list(self.ipv6_cidr_block_associations.values())
+)
+
+
 # moto adds blanks to a queue's redrive policy, which the provider plans to remove.
 @instead_of(SQSBackend, "get_queue_attributes")
 def _(former, self, *values, **named):

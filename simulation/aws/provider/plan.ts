@@ -45,7 +45,10 @@ export function planChange(
   const refusals = (rules.combinations ?? [])
     .filter((rule) => "when" in rule)
     .flatMap((rule) => combinationProblems(rule, request.config, rules.defaults));
-  return { planned, replacedBy: replacements(request.prior, planned, rules, forced), refusals };
+  // An attribute that only follows another one, as `ipv6_addresses` follows their number, replaces nothing.
+  const isFollower = (name: string) => planned[name] === UNKNOWN && isAbsent(request.config[name]);
+  const replacedBy = replacements(request.prior, planned, rules, forced).filter((name) => !isFollower(name));
+  return { planned, replacedBy, refusals };
 }
 
 /** Restores values whose change has no effect. */

@@ -8,6 +8,8 @@ import { Construct } from "constructs";
 import { ROUTER_HEALTH_PATH } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { validateCidrs } from "../../../network/cidr-checks";
+import { byFamily } from "../../../network/ipv6";
+import { Network } from "../../../network/network";
 import { followProvider } from "../../../private/aws-provider";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { validateKind } from "../../../private/property-kinds";
@@ -16,7 +18,7 @@ import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-par
 import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { ROUTER_PORTS, SSH_PORT } from "../../../contracts/ports";
-import { shown, validateForm, validateIdentifier } from "../../../private/value-checks";
+import { invalid, shown, validateForm, validateIdentifier } from "../../../private/value-checks";
 import { keepPath } from "../../../private/rename-guard";
 
 /** Properties for `LoadBalancer`. */
@@ -29,7 +31,12 @@ export interface LoadBalancerProps {
    * On a cluster with `router`, 80 forwards to the routers. They then order no certificates, and `router.cidrs` opens no port.
    */
   readonly port: number;
-  /** Networks that may connect to the load balancer, like `["203.0.113.0/24"]`. */
+  /**
+   * Networks that may connect to the load balancer, like `["203.0.113.0/24"]`.
+   *
+   * With an IPv6 network, it serves IPv6 too, and `domainName` gets an AAAA record. That needs an IPv6 network in `router.cidrs` of the
+   * cluster. In an existing VPC, its subnets need IPv6 ranges and a route for them.
+   */
   readonly cidrs: string[];
   /**
    * Path for health checks. An agent gets requests as long as it answers this path with status 200.
@@ -120,13 +127,20 @@ export class LoadBalancer extends Construct {
       title: "load balancer",
     }));
     const tls = props.certificateArn !== undefined;
-    parts.allowFromCidrs("Http", 80, props.cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
-    if (tls) parts.allowFromCidrs("Https", 443, props.cidrs, "HTTPS");
+    const { ipv4, ipv6 } = byFamily(props.cidrs);
+    const allow = (family: string, cidrs: string[]) => {
+      parts.allowFromCidrs(`Http${family}`, 80, cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
+      if (tls) parts.allowFromCidrs(`Https${family}`, 443, cidrs, "HTTPS");
+    };
+    allow("", ipv4);
+    if (ipv6.length > 0) allow("Ipv6", ipv6);
     parts.allowToAgents("", port);
     const balancer = parts.createBalancer({
       loadBalancerType: "application",
       internal: !internetFacing,
       subnets: subnetsOf(props),
+      // Without a value, the provider would keep IPv6 once it was on.
+      ipAddressType: ipv6.length > 0 ? "dualstack" : "ipv4",
       dropInvalidHeaderFields: true,
       accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
     });
@@ -212,6 +226,9 @@ export class LoadBalancer extends Construct {
     const { domainName, hostedZoneId } = this.props;
     if (domainName === undefined || hostedZoneId === undefined) return;
     new AwsRoute53Record(this, "Record", { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer) });
+    if (byFamily(this.props.cidrs).ipv6.length === 0) return;
+    const record = { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer), type: "AAAA" };
+    new AwsRoute53Record(this, "Ipv6Record", record);
   }
 }
 
@@ -241,6 +258,20 @@ function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
   );
 }
 
+function validateIpv6(scope: Construct, props: LoadBalancerProps): void {
+  const { network, _routers: routers } = props.cluster;
+  const [cidr] = byFamily(props.cidrs).ipv6;
+  if (cidr === undefined) return;
+  if (!routers.hasIpv6) {
+    const fix = "add it to 'router.cidrs' of the cluster too, or remove it";
+    throw invalid(scope, "cidrs", "have no IPv6 network while the cluster has none", cidr, fix);
+  }
+  if (network instanceof Network && subnetsOf(props) !== network.publicSubnetIds) {
+    const fix = "remove it, or set 'internetFacing' to true";
+    throw invalid(scope, "cidrs", "have no IPv6 network in private subnets, which have IPv4 only", cidr, fix);
+  }
+}
+
 const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
 
 /** Refuses values that AWS would refuse only once the cluster is up. */
@@ -254,7 +285,8 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
       `'port' must serve HTTP, got ${props.port}, at which the routers serve HTTPS; use ${ROUTER_HTTP}, or a NetworkLoadBalancer`,
     );
   }
-  validateCidrs(scope, "cidrs", props.cidrs);
+  validateCidrs(scope, "cidrs", props.cidrs, { allowsIpv6: true });
+  validateIpv6(scope, props);
   validateForm(
     scope,
     "healthCheckPath",

@@ -68,7 +68,7 @@ interface Listening {
 /**
  * A network load balancer that passes TCP ports 80 and 443 on to the routers of all agents, which see the address of the client.
  *
- * It accepts the networks of `router.cidrs`. The agents themselves then no longer do.
+ * It accepts the networks of `router.cidrs`. The agents themselves then no longer do. It serves no IPv6: for that, use a `LoadBalancer`.
  *
  * It does the same for the `publishedPorts` of all tasks, whether they are declared before or after it. For TCP and UDP alike, an agent
  * gets connections while its router answers over HTTP. A balancer has at most 50 ports.

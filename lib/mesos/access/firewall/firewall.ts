@@ -7,6 +7,7 @@ import {
 import { type ITerraformDependable, TerraformIterator, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { byFamily } from "../../../network/ipv6";
 import { requireAwsProvider } from "../../../private/aws-provider-version";
 import { tags } from "../../../private/tags";
 import { PORT_RULES, type PortRule, type Role, usedFor } from "../../../contracts/ports";
@@ -96,6 +97,14 @@ export class Firewall extends Construct {
     this.rules.push(new AwsEgressRule(this.roles[role], `${id}ToGroup`, config));
   }
 
+  /** Lets machines with an IPv6 address download over it while they boot. Their router's setup then keeps all connections on IPv4. */
+  public allowDownloadsOverIpv6(role: Role): void {
+    for (const { id, port, why } of INTERNET_PORTS) {
+      const config = { ...this.onPort(role, id, port, why), cidrIpv6: "::/0" };
+      this.rules.push(new AwsEgressRule(this.roles[role], `${id}ToIpv6`, config));
+    }
+  }
+
   /** The arguments that all rules for one TCP port of a role have. */
   private onPort(role: Role, id: string, port: number, why: string) {
     return {
@@ -150,17 +159,17 @@ export class Firewall extends Construct {
   }
 }
 
-/** An inbound rule for each network of a list. The list may be a token, such as a Terraform variable. */
+/** An inbound rule for each network of a list, all of one family. The list may be a token, such as a Terraform variable. */
 export function ingressFromCidrs(
   scope: Construct,
   id: string,
   cidrs: string[],
-  rule: Omit<AwsIngressRuleConfig, "cidrIpv4" | "forEach">,
+  rule: Omit<AwsIngressRuleConfig, "cidrIpv4" | "cidrIpv6" | "forEach">,
 ): AwsIngressRule {
   const iterator = TerraformIterator.fromList(cidrs);
   const resource = new AwsIngressRule(scope, id, {
     forEach: iterator,
-    cidrIpv4: Token.asString(iterator.value),
+    [byFamily(cidrs).ipv6.length > 0 ? "cidrIpv6" : "cidrIpv4"]: Token.asString(iterator.value),
     ...rule,
   });
   countForEach(resource, () => cidrs);

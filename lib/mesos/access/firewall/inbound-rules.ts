@@ -21,6 +21,8 @@ export function warnOfManyRules(scope: Construct, groupId: string, title: string
       .node.findAll()
       .filter((one) => one instanceof AwsIngressRule)
       .filter((rule) => rule.securityGroupIdInput === groupId)
+      // AWS counts the rules for IPv6 apart.
+      .filter((rule) => rule.cidrIpv6Input === undefined)
       .map((rule) => networks.get(rule)?.())
       .reduce((sum, cidrs) => sum + (!cidrs || Token.isUnresolved(cidrs) ? 1 : new Set(cidrs).size), 0);
     if (count <= QUOTA) return [];

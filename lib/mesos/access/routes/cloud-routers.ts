@@ -3,20 +3,22 @@ import type { Construct } from "constructs";
 import type { Firewall } from "../firewall/firewall";
 import { countForEach } from "../firewall/inbound-rules";
 import { DNS_PORT, ROUTER_PORTS } from "../../../contracts/ports";
+import { byFamily } from "../../../network/ipv6";
 import type { Routers } from "./routers";
 import { isWebPort } from "../../workloads/task-properties/published-port";
 import { warnAtSynth } from "../../../private/synth-output";
 import { invalid } from "../../../private/value-checks";
 
 /**
- * Opens the ports of the routers on AWS: to their networks unless a load balancer is added, and port 80 to the masters, which ask each
+ * Opens the ports of the routers on AWS: to their IPv4 networks unless a load balancer is added, and port 80 to the masters, which ask each
  * router whether it serves a deploy's routes.
  *
  * @throws ValidationError when the routers are to share an address
  */
 export function openRouters(cluster: Construct, routers: Routers, firewall: Firewall): void {
   if (routers.options === undefined) return;
-  const { cidrs, sharedAddress } = routers.options;
+  const { sharedAddress } = routers.options;
+  const cidrs = byFamily(routers.options.cidrs).ipv4;
   if (sharedAddress !== undefined) {
     const fix = "add a NetworkLoadBalancer";
     throw invalid(cluster, "router.sharedAddress", "not be given on AWS", sharedAddress, fix);
@@ -60,7 +62,8 @@ export function openPublishedPorts(cluster: Construct, routers: Routers, firewal
   routers.published.each(({ id, port, protocol, cidrs, why }) => {
     if (port === DNS_PORT) return;
     // AWS refuses a second rule for the same port and network, so that of the routers takes these networks.
-    if (protocol === "tcp" && isWebPort({ port }) && routers.options?.cidrs.length) return;
+    const hasRule = byFamily(routers.options?.cidrs ?? []).ipv4.length > 0;
+    if (protocol === "tcp" && isWebPort({ port }) && hasRule) return;
     const networks = () => (routers.hasNetworkBalancer ? [] : cidrs);
     const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why, protocol);
     rule?.addOverride("for_each", Lazy.anyValue({ produce: () => Fn.toset(networks()) }));

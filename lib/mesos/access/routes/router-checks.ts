@@ -39,7 +39,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   validateKind(scope, "router", router, { kind: "object" });
   refuseUnknown(scope, "router", router, PROPERTIES);
   validateKind(scope, "router.cidrs", router.cidrs, { kind: "texts", isRequired: true });
-  validateCidrs(scope, "router.cidrs", router.cidrs);
+  validateCidrs(scope, "router.cidrs", router.cidrs, { allowsIpv6: true });
   validateRouteNetworks(scope, "router.routeCidrs", router.routeCidrs);
   validateNetworks(scope, "router.trustedProxies", router.trustedProxies, { allowsIpv6: true });
   validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });

@@ -5,6 +5,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
 import { scriptDirectory } from "../../../machine/script-directory";
+import { byFamily } from "../../../network/ipv6";
 import { resolvedOnce } from "../../../private/resolved-once";
 import { secretsHash } from "../../../private/secrets-hash";
 import { TerraformData } from "../../../private/terraform-data";
@@ -109,6 +110,11 @@ export class Routers extends Construct {
     return this.props.hasPlainImage === true && this.options !== undefined
       ? dnsProviderProblem(this.options)
       : undefined;
+  }
+
+  /** Whether `router.cidrs` has an IPv6 network. */
+  public get hasIpv6(): boolean {
+    return byFamily(this.options?.cidrs ?? []).ipv6.length > 0;
   }
 
   /** Whether masters have routers too, because they run tasks. */
@@ -228,13 +234,19 @@ export class Routers extends Construct {
     // A program may take a port while there are no routes.
     const serves = Lazy.stringValue({ produce: () => String(this.hasRoutes) });
     const published = this.publishedWords;
+    const verb = this.hasIpv6 ? "check-ipv6" : "check";
     const check = Lazy.stringValue({
-      produce: () => (this.published.all.length > 0 ? `check ${published}` : "check"),
+      produce: () => (this.published.all.length > 0 ? `${verb} ${published}` : verb),
     });
     const checks = agents.map(
       ({ id, machine, node }) =>
         new NullResource(this, `Check-${id}`, {
-          triggers: { instance_id: machine.instanceId as string, serves, published },
+          triggers: {
+            instance_id: machine.instanceId as string,
+            serves,
+            published,
+            ...(this.hasIpv6 && { verb }),
+          },
           dependsOn: [node],
           provisioners: onNode(this, this.props.ssh, machine, [
             uploadDirectory(this.asset("Files", SCRIPTS).path, UPLOAD, { after: [setUp(check)] }),
@@ -256,11 +268,12 @@ export class Routers extends Construct {
     });
     const programs = this.asset("Programs", join(bundledLibrary(), "machine/bundles"));
     const files = [{ source: programs.path, destination: UPLOAD }];
+    const isOnlyIpv4Out = this.props.isOnAws && this.hasIpv6 && this.agents.has(machine);
     const steps: NodeStep[] = [
       uploadDirectory(this.asset("Files", SCRIPTS).path, UPLOAD, { files }),
       { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
-      { type: "remote-exec", inline: [setUp("install")] },
+      { type: "remote-exec", inline: [setUp("install", ...(isOnlyIpv4Out ? ["--only-ipv4-out"] : []))] },
     ];
     const access = stepAccess(ssh, [machine]);
     const restore = localStep(this, "restore-certificates", { access, root: ROOT, cluster: clusterName });

@@ -6,7 +6,7 @@ import { contentEndings, userDataBase64 } from "../../../machine/user-data-base6
 import type { AgentMember } from "../../workloads/placement/agent-pool";
 import { keepSubnets } from "../live-cluster-rules/kept-subnets";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { agentSubnets, type NodeGroupProps } from "./node-group";
+import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 
 /** Properties for `Agents`. */
 export interface AgentsProps extends NodeGroupProps {
@@ -46,15 +46,17 @@ export class Agents extends Construct {
     const userDataEndings = contentEndings(text);
     const subnetIds = props.subnetIds ?? agentSubnets(props);
     this.machines = Array.from({ length: props.count }, (_, index) => {
+      const subnetId = subnetIds[index % subnetIds.length] as string;
       const machine = new Machine(this, `Agent${index + 1}`, {
         ...props,
         userDataBase64: userData.asString,
         userDataEndings,
         part: `${name}-${index + 1}`,
         attachment: {
-          subnetId: subnetIds[index % subnetIds.length],
+          subnetId,
           securityGroupIds: [props.securityGroupId],
           publicAddress: publicAddresses,
+          ipv6Count: props.network.publicSubnetIds.includes(subnetId) ? ipv6Count(props) : undefined,
         },
       });
       machine.keepType(index === 0 ? props.typeRefusal?.(machine.address) : undefined);

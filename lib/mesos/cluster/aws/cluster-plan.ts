@@ -15,6 +15,7 @@ import { givenPlaces, type MasterPlace, masterPlaces } from "../common/master-ad
 import { validateOutbound } from "../../access/firewall/outbound-checks";
 import { CLOUD_REBOOT_HOURS, planRebootHours } from "../common/reboot-hours";
 import { type ClusterBasics } from "../../ssh/on-destroy";
+import { byFamily } from "../../../network/ipv6";
 import { Network } from "../../../network/network";
 import { followProvider } from "../../../private/aws-provider";
 import { validateOwnerName } from "../../../private/owner-name";
@@ -33,6 +34,8 @@ export interface ClusterPlan extends ClusterBasics {
   readonly agentCount: number;
   readonly agentResources: MachineSize;
   readonly publicAddresses: boolean;
+  /** Whether machines with a router get an IPv6 address. */
+  readonly hasIpv6: boolean;
   readonly image: MachineImage;
   /** Ranges of the masters' own subnets; none if they are in the subnets of the network. */
   readonly subnetCidrs: string[];
@@ -58,6 +61,10 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
   weave._warnOfAdministrators(props.adminCidrs);
   validateOutbound(scope, props.outbound ?? [], weave.ipRange);
   const masters = placeMasters(scope, network, masterCount);
+  // The routers check their options later.
+  const { cidrs } = props.router ?? {};
+  const wantsIpv6 = Array.isArray(cidrs) && byFamily(cidrs.map(String)).ipv6.length > 0;
+  if (wantsIpv6 && network instanceof Network) network._addIpv6();
   return {
     ...masters,
     clusterName: props.clusterName,
@@ -71,6 +78,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     agentCount: agentCountOf(props),
     agentResources: props.agentResources ?? taskResourcesOf(scope, agentType),
     publicAddresses: publicAddresses(props),
+    hasIpv6: wantsIpv6 && network instanceof Network && publicAddresses(props),
     image,
     ssh: resolveSshAccess(scope, props.ssh, image.sshUser),
     weave,

@@ -9,7 +9,7 @@ import { Network } from "../../../network/network";
 import { ZoneSubnet } from "../../../network/zone-subnet";
 import { ownDependencies } from "../../../private/own-dependencies";
 import { tags } from "../../../private/tags";
-import { agentSubnets, type NodeGroupProps } from "./node-group";
+import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 import { NodeInstanceProfile } from "./instance-profile";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
 import { type MasterPlace } from "../common/master-addresses";
@@ -68,6 +68,11 @@ export class Masters extends Construct {
     );
   }
 
+  /** Only masters that run tasks have a router. */
+  private get ipv6Count(): number | undefined {
+    return ipv6Count(this.props, this.props.agentGroupId !== undefined);
+  }
+
   private createSubnet(cidr: string, zone: number): ZoneSubnet {
     const { network, owner, publicAddresses } = this.props;
     const tables = publicAddresses ? network.publicRouteTableIds : network.privateRouteTableIds;
@@ -78,6 +83,7 @@ export class Masters extends Construct {
       routeTableId: tables[zone] as string,
       tags: tags(owner, `masters-${zone + 1}`),
     });
+    if (this.ipv6Count && network instanceof Network) subnet.addIpv6(network._ipv6RangeFor(cidr));
     subnet.keepZone();
     this.reach.push(subnet.association);
     return subnet;
@@ -90,6 +96,7 @@ export class Masters extends Construct {
     const networkInterface = new AwsNetworkInterface(scope, "Interface", {
       subnetId,
       privateIps: [place.address],
+      ipv6AddressCount: this.ipv6Count,
       securityGroups: [props.securityGroupId, props.agentGroupId ?? []].flat(),
       description: `${props.owner} ${part}`,
       tags: tags(props.owner, part),

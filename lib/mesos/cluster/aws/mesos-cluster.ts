@@ -51,6 +51,7 @@ import { refuseSameName } from "../live-cluster-rules/same-name";
 import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
 import type { NodeArtifacts } from "../../node/node-artifacts";
 import { ZOOKEEPER_PORT } from "../../../contracts/ports";
+import { openRoutersToIpv6 } from "../../access/routes/cloud-ipv6";
 import { openPublishedPorts, openRouters } from "../../access/routes/cloud-routers";
 import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
@@ -385,6 +386,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
         ),
     });
     openRouters(this, routers, this.#firewall);
+    openRoutersToIpv6(this, routers, this.#firewall, { ...plan, network: this.network });
     openPublishedPorts(this, routers, this.#firewall);
     routers.install(this.#agentsFrom(0));
     return routers;

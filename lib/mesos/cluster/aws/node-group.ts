@@ -1,6 +1,7 @@
 import { Construct } from "constructs";
 import { childOf } from "../../../private/shared-children";
 import type { INetwork } from "../../../network/i-network";
+import { Network } from "../../../network/network";
 import { validateWholeNumber } from "../../../private/value-checks";
 import { type MachineProps } from "../../../machine/machine";
 
@@ -12,6 +13,8 @@ export interface NodeGroupProps extends Omit<
   readonly network: INetwork;
   /** Whether the machines are in public subnets and have public addresses. */
   readonly publicAddresses: boolean;
+  /** Whether machines with a router get an IPv6 address. */
+  readonly hasIpv6?: boolean;
   readonly securityGroupId: string;
 
   /**
@@ -30,6 +33,17 @@ export function agentSubnets({
   publicAddresses,
 }: Pick<NodeGroupProps, "network" | "publicAddresses">): string[] {
   return publicAddresses ? network.publicSubnetIds : network.privateSubnetIds;
+}
+
+/**
+ * The number of IPv6 addresses for a machine in a public subnet of a network that we create. Without an explicit 0, the provider would leave
+ * a machine its address when IPv6 is turned off, and its connections would hang.
+ */
+export function ipv6Count(
+  { network, publicAddresses, hasIpv6 }: NodeGroupProps,
+  hasRouter = true,
+): number | undefined {
+  return network instanceof Network && publicAddresses && hasRouter ? Number(hasIpv6 === true) : undefined;
 }
 
 /** Checks the size of a root disk. Not every image can boot from one above 2 TiB. */

@@ -187,6 +187,7 @@ export class Nodes {
       owner: options.clusterName,
       network: options.network,
       publicAddresses: plan.publicAddresses,
+      hasIpv6: plan.hasIpv6,
       imageId: plan.image._imageId(this.cluster),
       keyName: terraformLiteral(options.keyName),
       volumeKeyArn: options.volumeKeyArn,

@@ -11,6 +11,7 @@ import {
   ROUTER_PORTS,
   WEAVE_INTERFACES,
 } from "../../../contracts/ports";
+import { byFamily } from "../../../network/ipv6";
 import type { RouterOptions } from "../../node/router-options";
 import type { ClusterPort } from "../../access/routes/published-ports";
 
@@ -71,13 +72,14 @@ export function nftablesRules(
     ...ownRules(roles)
       .filter((rule) => !isWeave(rule))
       .map((rule) => `${FROM_WEAVE} ip saddr ${nodes} ${match(rule)} accept`),
-    ...(isAlone ? [] : WEAVE_RULES).map((rule) => `${match(rule)} accept`),
+    // Weave listens on IPv6 too, but no peer uses that.
+    ...(isAlone ? [] : WEAVE_RULES).map((rule) => `meta nfproto ipv4 ${match(rule)} accept`),
     ...(isAgent ? FOR_TASKS : []).map((port) => `${FROM_WEAVE} ip saddr ${tasks} ${port} accept`),
     ...(isAgent ? [tasks, nodes] : []).map((range) => `${FROM_WEAVE} ip saddr ${range} ${HOST_PORTS} accept`),
     ...(isAgent && router ? routerRules(router) : []),
     ...(isAgent ? open : []).flatMap(({ id, port, cidrs, why }) => [
       `# ${why}`,
-      `ip saddr { ${listed(cidrs)} } tcp dport ${port} accept comment "${id}"`,
+      ...sources(cidrs).map((source) => `${source} tcp dport ${port} accept comment "${id}"`),
     ]),
   ];
   return inputTable("drop", lines);
@@ -164,6 +166,15 @@ function match({ protocol, ports }: PortRule): string {
 
 function portOf({ protocol, ports }: PortRule): string {
   return ports ? `${protocol} ${rangeOf(ports)}` : `protocol ${protocol} (ESP)`;
+}
+
+/** A match for each family of these networks. */
+function sources(cidrs: string[]): string[] {
+  const { ipv4, ipv6 } = byFamily(cidrs);
+  return [
+    ...(ipv4.length > 0 ? [`ip saddr { ${listed(ipv4)} }`] : []),
+    ...(ipv6.length > 0 ? [`ip6 saddr { ${listed(ipv6)} }`] : []),
+  ];
 }
 
 function listed(cidrs: string[]): string {

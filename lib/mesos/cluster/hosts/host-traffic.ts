@@ -8,6 +8,7 @@ import {
   PORT_RULES,
   type PortRule,
 } from "../../../contracts/ports";
+import { byFamily } from "../../../network/ipv6";
 import type { RouterOptions } from "../../node/router-options";
 import type { ClusterPort } from "../../access/routes/published-ports";
 import type { PlannedHost } from "./cluster-host";
@@ -130,8 +131,16 @@ function onWeave(way: "in-weave" | "out-weave", port: number, end: string, who =
   return { need: "needed", way, protocol: "tcp", port, ends: [end], purpose };
 }
 
+/** The copy of the firewall has only the rules for IPv4. */
 function published({ port, cidrs, why }: OpenPort): Traffic {
-  return { need: "published", way: "in", protocol: "tcp", port, ends: cidrs, purpose: `for ${why}` };
+  return {
+    need: "published",
+    way: "in",
+    protocol: "tcp",
+    port,
+    ends: byFamily(cidrs).ipv4,
+    purpose: `for ${why}`,
+  };
 }
 
 function forwarded({ protocol, port, cidrs, why }: ClusterPort): Traffic {

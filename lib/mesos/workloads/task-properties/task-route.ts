@@ -137,7 +137,7 @@ export interface TaskRoute {
   /**
    * Networks that may use the route, like `["203.0.113.0/24"]`, at most 1000. Others get the status 403.
    *
-   * Behind a proxy such as Cloudflare, a visitor may have an IPv6 address, so add your IPv6 networks too. `0.0.0.0/0` also admits all
+   * Add your IPv6 networks too if the routers serve IPv6, or are behind a proxy such as Cloudflare. `0.0.0.0/0` also admits all
    * IPv6 addresses, unless the list has an IPv6 network.
    *
    * @default - `routeCidrs` of the cluster's `router`, or else all that reach the routers

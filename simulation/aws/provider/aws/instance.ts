@@ -7,6 +7,7 @@ import { elasticAddress, freeAddress, freePublicAddress, refuseAddresses, vpcOf 
 import { volumes } from "./block-device";
 import { text, texts } from "./checks";
 import { freshPublicSide } from "./instance-power";
+import { ipv6Addresses, planIpv6Addresses } from "./ipv6";
 import { identity, newId, privateDns, publicDns } from "./naming";
 import { attachedInstance } from "./network-interface";
 import { refuseForeignGroups } from "./security-group";
@@ -21,7 +22,7 @@ export const INSTANCE: Rules = {
     refuseUserData(after);
     refuseForeignGroups(texts(after.vpc_security_group_ids), vpcOf(before.subnet_id, world), world);
     refuseSmallerVolume(before, after);
-    return after.public_ip === UNKNOWN ? restarted(before, world) : {};
+    return { ...ipv6Addresses(after, world), ...(after.public_ip === UNKNOWN && restarted(before, world)) };
   },
   read: found,
   remove: (object) => {
@@ -36,7 +37,9 @@ export const INSTANCE: Rules = {
 /** Attributes whose change stops and starts the machine, which may give it another public address. */
 const RESTARTING = ["instance_type", "user_data", "user_data_base64"];
 
-function planUpdate({ prior, planned }: Change): string[] {
+function planUpdate(change: Change): string[] {
+  const { prior, planned } = change;
+  planIpv6Addresses(change);
   if (prior === null || RESTARTING.every((name) => sameValue(prior[name], planned[name]))) return [];
   planned.public_ip = UNKNOWN;
   planned.public_dns = UNKNOWN;
@@ -60,6 +63,7 @@ function launch(object: Fields, world: World): Computed {
   return {
     ...identity("i", "instance", world),
     ...network,
+    ...ipv6Addresses(object, world),
     private_dns: privateDns(text(network.private_ip) ?? "", world.region),
     instance_state: "running",
     instance_lifecycle: marketOf(object) ?? "",

@@ -6,6 +6,7 @@ import { type Computed, isFields, isList } from "../value";
 import type { Fields, Value } from "../value";
 import { vpcOf } from "./addresses";
 import { text, texts } from "./checks";
+import { refuseDualStack } from "./ipv6";
 import { hasInternetGateway } from "./internet-gateway";
 import { arn, newName } from "./naming";
 import { refuseForeignGroups } from "./security-group";
@@ -46,6 +47,10 @@ export const LOAD_BALANCER: Rules = {
     return [];
   },
   create: createBalancer,
+  update: (_, after, world) => {
+    refuseDualStack(after, world);
+    return {};
+  },
   remove: ({ enable_deletion_protection, id }) => {
     if (enable_deletion_protection !== true) return;
     throw new CloudError(
@@ -107,6 +112,7 @@ export const TARGET: Rules = {
 /** @see https://docs.aws.amazon.com/elasticloadbalancing/latest/APIReference/API_CreateLoadBalancer.html */
 function createBalancer(object: Fields, world: World): Computed {
   const { cloud, region } = world;
+  refuseDualStack(object, world);
   const name = nameOf("tf-lb-", object);
   const subnets = texts(object.subnets);
   const vpc = vpcOf(subnets[0], world);

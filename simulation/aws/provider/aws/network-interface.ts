@@ -7,12 +7,16 @@ import { sameValue, UNKNOWN } from "../value";
 import type { Fields } from "../value";
 import { freeAddress, refuseAddresses, vpcOf } from "./addresses";
 import { refuseWhileUsed, text, texts } from "./checks";
+import { ipv6Addresses, planIpv6Addresses } from "./ipv6";
 import { identity, privateDns } from "./naming";
 import { refuseForeignGroups } from "./security-group";
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/network_interface */
 export const NETWORK_INTERFACE: Rules = {
-  plan: planAddresses,
+  plan: (change) => {
+    planIpv6Addresses(change);
+    return planAddresses(change);
+  },
   create: (object, world) => {
     const subnet = text(object.subnet_id);
     const vpc = vpcOf(subnet, world);
@@ -22,6 +26,7 @@ export const NETWORK_INTERFACE: Rules = {
     return {
       ...identity("eni", "network-interface", world),
       ...addressAttributes(addresses, world),
+      ...ipv6Addresses(object, world),
       interface_type: "interface",
       mac_address: newMacAddress(),
       security_groups: texts([world.cloud.get("aws_vpc", vpc)?.default_security_group_id ?? null]),
@@ -31,7 +36,7 @@ export const NETWORK_INTERFACE: Rules = {
     const added = texts(after.private_ips).filter((address) => !texts(before.private_ips).includes(address));
     refuseAddresses(added, text(after.subnet_id), world);
     refuseForeignGroups(texts(after.security_groups), vpcOf(text(after.subnet_id), world), world);
-    return addressAttributes(texts(after.private_ips), world);
+    return { ...addressAttributes(texts(after.private_ips), world), ...ipv6Addresses(after, world) };
   },
   remove: (object, world) => {
     const refusal = new CloudError(

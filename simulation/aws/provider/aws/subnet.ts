@@ -3,6 +3,7 @@ import type { Rules, World } from "../rules";
 import type { Fields } from "../value";
 import { dependencyViolation, refuseWhileUsed, text } from "./checks";
 import { type Cidr, cidrsOverlap, cidrContains, parseCidr } from "../../../../lib/contracts/ipv4";
+import { refuseSubnetRange } from "./ipv6";
 import { identity } from "./naming";
 import { zoneId, zoneNames } from "./zones";
 
@@ -10,6 +11,7 @@ import { zoneId, zoneNames } from "./zones";
 export const SUBNET: Rules = {
   create: (object, world) => {
     refuseRange(object, world);
+    refuseSubnetRange(object, world);
     const zone = zoneOf(object, world);
     return {
       ...identity("subnet", "subnet", world),
@@ -17,6 +19,10 @@ export const SUBNET: Rules = {
       availability_zone_id: zoneId(zone),
       private_dns_hostname_type_on_launch: "ip-name",
     };
+  },
+  update: (_, after, world) => {
+    refuseSubnetRange(after, world);
+    return {};
   },
   remove: (object, world) =>
     refuseWhileUsed(

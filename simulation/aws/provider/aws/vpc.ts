@@ -1,10 +1,12 @@
 import { CloudError } from "../problem";
 import type { Rules } from "../rules";
 import { dependencyViolation, refuseWhileUsed, text } from "./checks";
+import { planVpcRange, vpcRange } from "./ipv6";
 import { identity, newId } from "./naming";
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/vpc */
 export const VPC: Rules = {
+  plan: planVpcRange,
   create: (object, world) => {
     if (text(object.cidr_block) === undefined && text(object.ipv4_ipam_pool_id) === undefined) {
       throw new CloudError("MissingParameter", "either a CIDR block or an IPAM pool must be given for a VPC");
@@ -12,6 +14,7 @@ export const VPC: Rules = {
     const mainRouteTable = newId("rtb");
     return {
       ...identity("vpc", "vpc", world),
+      ...vpcRange(object, world),
       main_route_table_id: mainRouteTable,
       default_route_table_id: mainRouteTable,
       default_network_acl_id: newId("acl"),
@@ -19,6 +22,7 @@ export const VPC: Rules = {
       dhcp_options_id: newId("dopt"),
     };
   },
+  update: (_, after, world) => vpcRange(after, world),
   remove: (object, world) =>
     refuseWhileUsed(
       world,
