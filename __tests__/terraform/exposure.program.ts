@@ -1,8 +1,11 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import { type TerraformResource, TerraformStack, TerraformVariable, Token } from "cdktf";
 import { summarize } from "../../cli/deploy/summary";
 import { readStack } from "../../client/stacks/stack-files";
 import { HostCluster, MesosTask, RouteCertificate } from "../../lib";
 import { TerraformData } from "../../lib/private/terraform-data";
+import { setVariables, synthApp } from "./app-project";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
 const OFFICE = "192.0.2.0/24";
@@ -97,5 +100,27 @@ describeTerraform("Terraform's own plan", () => {
 
   it("is destroyed without an error", async () => {
     expect(await folder().destroy(...variables([]))).toMatchObject({ code: 0 });
+  });
+});
+
+describeTerraform("the plan of the demo shop", () => {
+  it("says EVERYONE if shop_cidrs does", async () => {
+    const project = await terraformProject();
+    try {
+      const key = join(project.directory, "key");
+      execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+      synthApp(project);
+      setVariables(project, {
+        private_key_file: key,
+        aws_key_name: "demo",
+        admin_cidrs: [OFFICE],
+        shop_cidrs: ["0.0.0.0/0"],
+      });
+      const { output } = await project.stack("mesos").plan();
+
+      expect(output).toMatch(/each route without cidrs of its own" += "open to EVERYONE \(0.0.0.0\/0\)"/);
+    } finally {
+      await project.close();
+    }
   });
 });

@@ -66,8 +66,12 @@ export function visitorsText(
   { ingress, guards }: Pick<Way, "ingress" | "guards">,
   networks: (cidrs: readonly string[]) => string = networksText,
 ): string | undefined {
-  if (ingress === undefined)
-    return `open to ${networks(visitorsOf({ guards }))} if the cluster admits them${guardsText(guards)}`;
+  if (ingress === undefined) {
+    const visitors = guards.cidrs
+      ? `${networks(visitorsOf({ guards }))} if the cluster admits them`
+      : "all that the cluster admits (maybe EVERYONE)";
+    return `open to ${visitors}${guardsText(guards)}`;
+  }
   const clauses = [...new Set(ingress.map(viaText))].sort().flatMap((via) => {
     const same = ingress.filter((one) => viaText(one) === via);
     if (same[0]?.via === "security group") return (guards.cidrs ? networks(guards.cidrs) : "machines") + via;

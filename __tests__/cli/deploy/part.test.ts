@@ -105,10 +105,10 @@ it("a deploy of one service shows and records only its own ways from outside", a
     });
   const { exposure, changes } = await deployWeb(routed(["192.0.2.0/24"]), routed());
 
-  expect(exposure).toMatchObject([{ name: "shop-web", detail: expect.stringContaining("open to EVERYONE") }]);
+  expect(exposure).toMatchObject([{ name: "shop-web", detail: expect.stringContaining("maybe EVERYONE") }]);
   expect(changes.find(({ metadata }) => metadata.exposes)?.after?.triggers_replace).toEqual({
     "other: route other.test to its port 80": expect.stringContaining("open to 192.0.2.0/24"),
-    "shop-web: route shop-web.test to its port 80": expect.stringContaining("open to EVERYONE"),
+    "shop-web: route shop-web.test to its port 80": expect.stringContaining("maybe EVERYONE"),
   });
 });
 

@@ -227,6 +227,28 @@ test("in a state of an earlier release, only edits open a way, and each port tha
   ]);
 });
 
+test("a way through a proxy follows the route to that proxy, also in a state of an earlier release", () => {
+  const proxied = (cidrs?: string[]) =>
+    synthesized((stack) => {
+      const cluster = hostCluster(stack, {});
+      const common = { cluster, image: "any:1" };
+      new MesosTask(stack, "Proxy", { ...common, taskName: "nginx", routes: [route({ cidrs })] });
+      new MesosTask(stack, "Api", { ...common, taskName: "api", ports: [3000] });
+      const proxy = { upstreams: [{ task: "api", port: 3000 }], guards: {} };
+      cluster._launcher.exposure.services.set("nginx", {
+        proxy,
+        hasRoutesFromLabels: false,
+        formerRules: [],
+      });
+    });
+  const state = valuesOf(proxied([OFFICE]), 0, {});
+  const old = new Map([...state].filter(([address]) => !address.includes("Exposure")));
+  const line = `change api: route a.example.com through the proxy nginx to its port 3000: ${EVERYONE}`;
+
+  expect(itemsOf(planFrom(state, proxied(), {}), "exposure")).toContain(`${line}; was open to ${OFFICE}`);
+  expect(itemsOf(planFrom(old, proxied(), {}), "exposure")).toContain(line);
+});
+
 test("a new load balancer opens the routes", () => {
   const onAws = (isBalanced: boolean) =>
     synthesized((stack) => {

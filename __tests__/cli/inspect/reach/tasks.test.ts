@@ -180,7 +180,7 @@ describe("cdktf-mesos-tools reach", () => {
   it("lists the tasks of a stack's cluster, also in its page, unless none is protected", () => {
     const ways = [
       "cluster demo: the ways from outside",
-      "proxy: host port tcp 8080: open to EVERYONE (0.0.0.0/0, ::/0) if the cluster admits them",
+      "proxy: host port tcp 8080: open to all that the cluster admits (maybe EVERYONE)",
     ];
     const list = `${[...ways, ...LIST].join("\n")}\n`;
 
