@@ -35,8 +35,8 @@ export const PATHS = ["", "/api", "/admin", "/api/admin"].flatMap((start) =>
 
 const sometimes = <Value>(value: fc.Arbitrary<Value>, inEvery: number): fc.Arbitrary<Value | undefined> =>
   fc.oneof({ arbitrary: fc.constant(undefined), weight: inEvery - 1 }, { arbitrary: value, weight: 1 });
-const ipv4 = fc.constantFrom([OFFICE], [OFFICE, HOME], ["0.0.0.0/0"]);
-const networks = fc.oneof(ipv4, fc.constantFrom([OFFICE, OFFICE_6], ["0.0.0.0/0", "::/0"]));
+const ipv4 = fc.constantFrom<string[]>([OFFICE], [OFFICE, HOME], ["0.0.0.0/0"]);
+const networks = fc.oneof(ipv4, fc.constantFrom<string[]>([OFFICE, OFFICE_6], ["0.0.0.0/0", "::/0"]));
 
 function routes(hosts: readonly (string | undefined)[]): fc.Arbitrary<TaskRoute[]> {
   const route = fc

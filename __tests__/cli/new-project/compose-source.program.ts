@@ -84,7 +84,13 @@ describe("ports", () => {
       0,
       "caddy have b.example.com",
     ],
-    ["public-url-with-port", "--host me@other.invalid:3000", [], 1, "web 3000, because the machines use it"],
+    [
+      "other-ports",
+      "--host me@other.invalid:8081",
+      [`7777/udp ${ME}`],
+      1,
+      "8081, because the machines use it",
+    ],
     ["own-https", "--page caddy", [], 1, "admits everyone"],
   ])("of %s %s", async (name, flags, ports, routes, text) => {
     const result = await create(known(name), flags);
