@@ -293,6 +293,15 @@ describe("a build", () => {
     expect(built(Dockerfile)).toEqual([".env", "Dockerfile"]);
   });
 
+  it.each(["command: python -m http.server", 'volumes: ["./site.conf:/etc/nginx/conf.d/default.conf:ro"]'])(
+    "gets no secrets if its service serves the folder by %s",
+    (keys) => {
+      const files = { Dockerfile: "FROM a\nWORKDIR /site\nCOPY . .", "site.conf": "root /site;", ...SECRETS };
+
+      expect(sent(project(`build: ., ${keys}`), files).built).toEqual(["Dockerfile", "site.conf"]);
+    },
+  );
+
   it("gets a file that its Dockerfile or .dockerignore names", () => {
     expect(built("FROM a\nCOPY prod.env /app/", { ".dockerignore": ".env\n!keys/db" })).toEqual([
       "Dockerfile",

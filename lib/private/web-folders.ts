@@ -11,11 +11,16 @@ export interface Placement {
 }
 
 /** The facts about a container that show what it serves. */
-export interface Container {
+export interface Container extends ContainerSettings {
   /** The name of its image, or of that one's base image. */
   readonly image: string;
+  /** The files in question. */
   readonly placements: readonly Placement[];
-  /** More of them, which count only for the server's settings. */
+}
+
+/** Those facts that a service may add to its image. */
+export interface ContainerSettings {
+  /** Files that count only for the server's settings. */
   readonly others?: readonly Placement[];
   /** Settings that are in no such file, like its Dockerfile. */
   readonly texts?: readonly string[];
@@ -60,6 +65,18 @@ const DENIAL =
   /^\s*(?:location|<Files|<Location|RedirectMatch|RewriteRule)[^\n]*(?:\\\.(?:\(\?!|\.\*|["'\s>{])|\.\(?[\w|]*\benv\b)(?:[^}<]*?\b(?:deny|denied|return 40\d)\b|(?<=RedirectMatch 40.*)|.*\[.*\bF\b)/im;
 
 const LARGEST_TEXT_BYTES = 2 ** 18;
+
+/** A container with a service's settings over its own. */
+export function withSettings(container: Container, settings: ContainerSettings): Container {
+  const { others = [], texts = [], command = container.command, workdir = container.workdir } = settings;
+  return {
+    ...container,
+    others: [...(container.others ?? []), ...others],
+    texts: [...(container.texts ?? []), ...texts],
+    command,
+    workdir,
+  };
+}
 
 /** The working directory of an image with a web server. For others it is the root folder, as far as we know. */
 export function workdirOf(image: string): string {

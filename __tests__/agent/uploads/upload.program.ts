@@ -123,7 +123,7 @@ describe("an upload", () => {
     const said = ask("send", { input: ask("survey").stdout }).stderr;
     ask("undo");
 
-    expect(said).toContain('"./app/prod.env" is removed, because others could read its secrets');
+    expect(said).toContain('"./app/prod.env" is removed, because others could read it there');
     expect(read(DATA)).toEqual({ page: "1" });
     expect(fs.readFileSync(/\S+\/replaced\/secrets-\S+/.exec(said)?.[0] ?? "", "utf8")).toBe("task");
   });

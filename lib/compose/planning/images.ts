@@ -5,11 +5,13 @@ import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/imag
 import { ImageFolder } from "../../mesos/workloads/images/task-image";
 import type { BuildSecret } from "../../mesos/workloads/images/build-secret";
 import { decodeText } from "../../contracts/text-file";
-import { find, membersOf, type Tree } from "../reading/tree";
+import { find, membersOf, plain, type Tree } from "../reading/tree";
 import { hasPassword, isSecretName } from "../../private/passwords";
 import { buildSecretsOf } from "./build-secrets";
 import type { ComposeService } from "./service";
-import type { Build } from "../reading/model";
+import { webSettingsOf } from "./web-settings";
+import type { ContainerSettings } from "../../private/web-folders";
+import type { Build, Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { statsOf } from "../../private/file-kind";
 
@@ -26,7 +28,7 @@ export class ServiceImages {
    */
   constructor(
     private readonly services: readonly ComposeService[],
-    tree: Tree,
+    private readonly tree: Tree,
     private readonly project: string,
     private readonly composeFiles: readonly string[],
     private readonly composeName?: string,
@@ -78,9 +80,25 @@ export class ServiceImages {
     };
     const key = JSON.stringify([context, options]);
     const all = [...this.secrets.values()].flatMap((one) => Object.entries(one));
-    if (!this.built.has(key))
-      this.built.set(key, new ImageFolder(context, { ...options, name: service.taskName }, all).asToken());
+    if (!this.built.has(key)) {
+      const folder = new ImageFolder(
+        context,
+        { ...options, name: service.taskName },
+        all,
+        this.usersOf(service),
+      );
+      this.built.set(key, folder.asToken());
+    }
     return this.built.get(key);
+  }
+
+  /** The settings of the services that may get the same image as this one. */
+  private usersOf(builder: ComposeService): ContainerSettings[] {
+    const recipe = (one?: ComposeService) =>
+      one && JSON.stringify([one.keys.build?.context, dockerfileText(one), one.keys.build?.target]);
+    const users = this.services.filter((one) => recipe(this.builderOf(one)) === recipe(builder));
+    const project = { configs: plain(find(this.tree, "configs")) } as Project;
+    return users.map((one) => webSettingsOf(one, project));
   }
 }
 

@@ -7,13 +7,13 @@ import type { UploadSecrets } from "../../mesos/workloads/volumes/uploads/volume
 import { isWithin, statsOf } from "../../private/file-kind";
 import { hasPasswordLine } from "../../private/passwords";
 import type { SecretSources } from "../../private/secret-sources";
-import { type Container, WebFolders } from "../../private/web-folders";
+import { type Container, WebFolders, withSettings } from "../../private/web-folders";
 import type { Project } from "../reading/model";
-import { own } from "../reading/tree";
 import type { ServiceBind } from "./bind-mounts";
 import { ComposeMount } from "./compose-service-options";
 import { buildOptions, dockerfileText } from "./images";
 import type { ComposeService } from "./service";
+import { webSettingsOf } from "./web-settings";
 
 /** The secrets in the binds of an application. All services share one copy of a folder, so a file that one serves is in it for none. */
 export class ServedSecrets {
@@ -32,8 +32,9 @@ export class ServedSecrets {
     for (const service of services) {
       const lenders = [service.name, ...(service.keys.volumes_from ?? []).map((one) => one.split(":")[0])];
       const mounted = this.folders.filter((bind) => lenders.includes(bind.service.name));
-      if (mounted.length > 0)
-        this.servers.set(service, new WebFolders(containerOf(service, builderOf(service), mounted, project)));
+      if (mounted.length === 0) continue;
+      const container = containerOf(service, builderOf(service), mounted);
+      this.servers.set(service, new WebFolders(withSettings(container, webSettingsOf(service, project))));
     }
   }
 
@@ -93,14 +94,12 @@ export class ServedSecrets {
     const [first] = needed === undefined ? files : [needed];
     if (first === undefined) return undefined;
     const path = relative(source, first);
-    const mount = `if its server denies that file, mount it by its name: ${name.replace(/\/$/, "")}/${path}:${posix.join(target, path)}:ro`;
-    return {
-      isRefused: needed !== undefined,
-      text:
-        needed === undefined
-          ? `is served, so it lacks the secrets in ${files.map((file) => relative(source, file)).join(", ")}; mount only the public files, or ${mount}`
-          : `is served with the secrets in ${path}, which its code reads; let the server deny the file, or serve only a folder such as public. Or, ${mount}`,
-    };
+    const mount = `${name.replace(/\/$/, "")}/${path}:${posix.join(target, path)}:ro`;
+    const text =
+      needed === undefined
+        ? `is served, so it lacks the secrets in ${files.map((file) => relative(source, file)).join(", ")}; mount only the public files`
+        : `is served with the secrets in ${path}, which its code reads; serve only a folder such as public, or let the server deny that file. If it does already, add the mount ${mount}`;
+    return { isRefused: needed !== undefined, text };
   }
 
   private servedPath(service: ComposeService, file: string): string | undefined {
@@ -128,28 +127,9 @@ function containerOf(
   { keys, options }: ComposeService,
   builder: ComposeService | undefined,
   mounted: readonly ServiceBind[],
-  project: Project,
 ): Container {
-  const build = builder?.keys.build;
-  const built = builder && builtContainer(build?.context ?? "", dockerfileText(builder), buildOptions(build));
-  const configs = (keys.configs ?? []).map(({ source, target = source }) => ({
-    ...own(project.configs, source),
-    target: posix.resolve("/", target),
-  }));
-  const words = [...(options.command ?? keys.entrypoint ?? []), ...(options.args ?? keys.command ?? [])];
-  return {
-    image: built?.image ?? options.image ?? keys.image ?? "",
-    placements: mounted,
-    others: [
-      ...(built?.placements ?? []),
-      ...configs.flatMap(({ file, target }) => (file === undefined ? [] : { source: file, target })),
-    ],
-    texts: [
-      ...(built?.texts ?? []),
-      ...configs.map(({ content = "" }) => content),
-      ...Object.entries(keys.environment ?? {}).map(([name, value]) => `${name}=${value ?? ""}`),
-    ],
-    command: words.join(" ") || built?.command,
-    workdir: keys.working_dir ?? built?.workdir,
-  };
+  if (builder === undefined) return { image: options.image ?? keys.image ?? "", placements: mounted };
+  const { build } = builder.keys;
+  const built = builtContainer(build?.context ?? "", dockerfileText(builder), buildOptions(build));
+  return { ...built, placements: mounted, others: built.placements };
 }

@@ -9,7 +9,7 @@ import { PropertyError } from "../../../errors";
 import { environmentAround } from "../../../private/environments";
 import { assignedValues, hasPasswordLine } from "../../../private/passwords";
 import { isDotenv, refuseLateSecrets, SecretSources } from "../../../private/secret-sources";
-import { WebFolders } from "../../../private/web-folders";
+import { type ContainerSettings, WebFolders, withSettings } from "../../../private/web-folders";
 import type { ContextEntry } from "./build-context";
 import { builtContainer } from "./copied-files";
 import type { DockerfileOptions } from "./dockerfile";
@@ -26,6 +26,8 @@ export interface Build {
   readonly options: DockerfileOptions;
   /** Its own secrets, and those of related builds. */
   readonly secrets: readonly SecretValue[];
+  /** The settings of each service that runs the image. */
+  readonly users: readonly ContainerSettings[];
 }
 
 /** From this length on, a secret is found anywhere in a file like `.env`, also with escapes. A shorter one must be a whole value. */
@@ -55,7 +57,7 @@ export function withoutSecrets(scope: Construct, build: Build): ContextEntry[] {
 
 class ContextSecrets {
   private readonly sources: SecretSources;
-  private readonly web: WebFolders;
+  private readonly servers: readonly WebFolders[];
   /** The Dockerfile without its comments, and without the mounts of secrets, whose ids may be names of files too. */
   private readonly instructions: string;
 
@@ -64,7 +66,8 @@ class ContextSecrets {
     private readonly build: Build,
   ) {
     this.sources = SecretSources.of(scope);
-    this.web = new WebFolders(builtContainer(build.folder, build.dockerfile, build.options));
+    const built = builtContainer(build.folder, build.dockerfile, build.options);
+    this.servers = build.users.map((settings) => new WebFolders(withSettings(built, settings)));
     this.instructions = build.dockerfile.replace(
       /^[ \t]*#.*|--mount=type=secret\S*|\/run\/secrets\/\S*/gm,
       "",
@@ -79,9 +82,12 @@ class ContextSecrets {
     if (this.build.exceptions.includes(path)) return false;
     if ((this.sources.groupOf(file) ?? PRODUCTION) !== PRODUCTION) return true;
     if (source === undefined || this.instructions.split(/[^\w.-]+/).includes(basename(path))) return false;
-    const served = this.web.servedPath(file);
+    const served = this.servedPath(file);
     if (source.kinds.has("definition")) return served !== undefined;
-    const mayBeRead = served === undefined || this.web.reads(served) || READS_DOTENV.test(this.instructions);
+    const mayBeRead =
+      served === undefined ||
+      this.servers.some((one) => one.reads(served)) ||
+      READS_DOTENV.test(this.instructions);
     if (isDotenv(path) && mayBeRead) return false;
     this.warn(`the build does not get ${JSON.stringify(file)}, because it has secrets; ${fixFor(path)}`);
     return true;
@@ -100,7 +106,7 @@ class ContextSecrets {
     if (environment !== undefined && this.sources.isOfOther(file))
       throw this.refusal(path, "must not have production's", ` in the environment ${environment}`);
     if (isDotenv(path) && !hasPasswordLine(text())) return;
-    const served = this.web.servedPath(file);
+    const served = this.servedPath(file);
     if (served !== undefined)
       throw this.refusal(
         path,
@@ -108,6 +114,10 @@ class ContextSecrets {
         `, got a Dockerfile that copies them to ${served}`,
       );
     this.warn(`the build gets ${JSON.stringify(file)}, so the image may keep its secrets; ${fixFor(path)}`);
+  }
+
+  private servedPath(file: string): string | undefined {
+    return this.servers.flatMap((one) => one.servedPath(file) ?? [])[0];
   }
 
   private refusal(path: string, rule: string, detail: string): PropertyError {

@@ -90,13 +90,8 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
     const listed = listFiles(scope, folder, file, ignored, options.exclude ?? []);
-    const entries = withoutSecrets(scope, {
-      ...listed,
-      folder,
-      dockerfile,
-      options,
-      secrets: [...secrets, ...others],
-    });
+    const build = { ...listed, folder, dockerfile, options, users: source.users };
+    const entries = withoutSecrets(scope, { ...build, secrets: [...secrets, ...others] });
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     const input = [
       dockerfile,

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { type IResolvable, type IResolveContext, Token, Tokenization } from "cdktf";
 import { ValidationError } from "../../../errors";
+import type { ContainerSettings } from "../../../private/web-folders";
 import type { BuildSecret } from "./build-secret";
 import type { ImageStore } from "./image-store";
 
@@ -116,11 +117,15 @@ export class ImageFolder implements IResolvable {
   /** The project's folder, in which cdktf runs the program. */
   public readonly project = resolve();
 
-  /** @param otherSecrets those of related builds with their ids, which must not get into this one either */
+  /**
+   * @param otherSecrets those of related builds with their ids, which must not get into this one either
+   * @param users the settings of each service that runs the image, as far as they are known
+   */
   constructor(
     public readonly folder: string,
     public readonly options: FolderImageOptions,
     public readonly otherSecrets: readonly (readonly [string, BuildSecret])[] = [],
+    public readonly users: readonly ContainerSettings[] = [{}],
   ) {}
 
   /** The value for `image`. */

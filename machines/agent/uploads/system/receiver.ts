@@ -128,7 +128,7 @@ class Receiver {
             ? `. A task has changed it, so it stays in ${keptFile(kept, step)}`
             : "";
         this.say(
-          `${shownPath(request, step.path)} is removed, because others could read its secrets there; change them${place}`,
+          `${shownPath(request, step.path)} is removed, because others could read it there; change any secrets that it has${place}`,
         );
       }
       const conflicts = new Map([
