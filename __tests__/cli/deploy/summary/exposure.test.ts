@@ -124,6 +124,16 @@ test.each<[string, Program, Program, string[]]>([
     ),
   ],
   [
+    "router.cidrs gets IPv6",
+    { tasks: web({}) },
+    { router: { cidrs: [ALL, "::/0"] }, tasks: web({}) },
+    [
+      `web: ${SITE}`,
+      "all stacks: ports 80 and 443 of the routers",
+      "all stacks: each route without cidrs of its own",
+    ].map((way) => `change ${way}: open to EVERYONE (0.0.0.0/0, ::/0); was ${EVERYONE}`),
+  ],
+  [
     "the firewall opens a host port",
     { tasks: { db: { hostPorts: [9000] } } },
     { tasks: { db: { hostPorts: [9000] } }, open: 9000 },
