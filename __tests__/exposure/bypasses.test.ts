@@ -58,6 +58,11 @@ describe("two routes to one port", () => {
       "'rateLimits' for the path /login",
     ],
     [
+      "a limit on fewer methods",
+      [{ host, rateLimits }, { rateLimits: [{ requests: 1, methods: ["POST"] }] }],
+      "the rate limit",
+    ],
+    [
       "another spelling",
       [{ path: "/admin", password }, { host }, { host, path: "/admin", port: 81 }],
       "the login",

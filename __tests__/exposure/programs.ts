@@ -47,9 +47,10 @@ export function synthesize(program: Program, environment = "production"): Synthe
   process.env[NAMED_VARIABLE] = JSON.stringify([environment]);
   try {
     const { stack, cluster } = declare(program);
-    const template = JSON.parse(Testing.synth(stack, true)) as Template;
-    // The synth of tests drops comments.
-    const ways = clusterSummaries(stack.toTerraform() as Template).flatMap(([, summary]) => summary.ways);
+    Testing.synth(stack, true);
+    // That result lacks the comments.
+    const template = stack.toTerraform() as Template;
+    const ways = clusterSummaries(template).flatMap(([, summary]) => summary.ways);
     return { template, ways, specs: Launcher.of(cluster).specs };
   } finally {
     Reflect.deleteProperty(process.env, NAMED_VARIABLE);

@@ -2,6 +2,8 @@ import { once } from "node:events";
 import * as http from "node:http";
 import { setTimeout } from "node:timers/promises";
 import * as fc from "fast-check";
+import { metadataOf } from "../../client/stacks/template";
+import { specIn } from "../../cli/deploy/summary/changes";
 import type { Way } from "../../lib/contracts/exposure";
 import { routeSecrets } from "../../lib/mesos/workloads/task-definitions/routing";
 import { forwardings } from "../../lib/mesos/workloads/task-properties/published-port";
@@ -71,7 +73,8 @@ class Host {
       .output(`ip address add ${AGENT}/24 dev eth1; ip address add ${AGENT_6}/64 dev eth1 nodad
       ip address add ${ON_WEAVE}/12 dev weave; ip link set eth1 up; ip link set weave up; echo 1 >/proc/sys/net/ipv4/ip_forward`);
     // A port that keeps the client's address leads only to the containers that the agent lists as its own.
-    for (const [task, address] of Object.entries(ADDRESSES)) router.machine.write(`.${ALIASES_FOLDER}/tasks/${task}`, `blog ${address}\n`);
+    for (const [task, address] of Object.entries(ADDRESSES))
+      router.machine.write(`.${ALIASES_FOLDER}/tasks/${task}`, `blog ${address}\n`);
     const server = (name: string): http.Server =>
       http.createServer((request, response) =>
         response.writeHead(200, { copy: `${name} ${request.url}` }).end(),
@@ -99,6 +102,9 @@ class Host {
       `nft --file '${machine.write("firewall.nft", `define ssh_ports = { 22 }\n${String(rules)}`)}'`,
     );
     const specs = cluster.flatMap((one) => one.specs).filter(({ taskName }) => taskName in ADDRESSES);
+    const installed = cluster.flatMap((one) =>
+      [...metadataOf(one.template).values()].flatMap(({ installs }) => installs ?? []),
+    );
     let lines = "";
     for (const spec of specs) {
       const secrets = Object.values(routeSecrets(spec)).map(({ _value = "" }) => _value);
@@ -106,7 +112,8 @@ class Host {
         token,
         spec.routes.some(({ htpasswd }) => htpasswd === token) ? USERS : PASSWORD,
       ]);
-      const { stdout, stderr } = await machine.acceptTask(spec, lines, Object.fromEntries(values));
+      const { routing } = specIn(installed.find(({ name }) => name === spec.taskName)?.spec, {}) ?? {};
+      const { stdout, stderr } = await machine.acceptTask(spec, lines, Object.fromEntries(values), routing);
       expect(stderr).toBe("");
       lines += stdout;
     }
@@ -176,7 +183,7 @@ function expectedAnswers(
     : [[{}, served]];
 }
 
-describe.each(seedsOr([1, 2, 3]))("the real HAProxy and nftables, with the programs of seed %i,", (seed) => {
+describe.each(seedsOr([1, 4, 7]))("the real HAProxy and nftables, with the programs of seed %i,", (seed) => {
   let host: Host;
   let ways: Way[];
 

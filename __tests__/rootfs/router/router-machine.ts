@@ -80,13 +80,18 @@ export class RouterMachine extends Sandbox {
   }
 
   /** The same for the routes and published ports of a task. */
-  acceptTask(spec: TaskSettings, others = "", tokens: Record<string, string> = {}): Promise<Run> {
+  acceptTask(
+    spec: TaskSettings,
+    others = "",
+    tokens: Record<string, string> = {},
+    routing = routingOf(spec),
+  ): Promise<Run> {
     const secrets = Object.entries(routeSecrets(spec)).map(([name, { _value = "" }]) => [
       name,
       Buffer.from(tokens[_value] ?? _value).toString("base64"),
     ]);
     const files = [
-      JSON.stringify({ copies: spec.replicas, ...routingOf(spec) }),
+      JSON.stringify({ copies: spec.replicas, ...routing }),
       JSON.stringify(Object.fromEntries(secrets)),
       others,
     ];

@@ -111,7 +111,7 @@ export function guardsOf(route: TaskRoute, routeCidrs?: readonly string[]): Guar
     ...((password ?? htpasswd) !== undefined && { hasPassword: true }),
     ...(cidrs && { cidrs }),
     ...(rateLimits.length > 0 && {
-      limits: rateLimits.map(({ path }) => ({ path: pathOf({ path }) || undefined })),
+      limits: rateLimits.map(({ path, methods }) => ({ path: pathOf({ path }) || undefined, methods })),
     }),
   };
 }
