@@ -45,7 +45,7 @@ const LAYERS = {
   ],
   "lib/mesos": ["node", "ssh", "workloads", "access", "cluster"],
   "lib/mesos/workloads": [
-    ...["volumes", "placement", "task-properties", "task-definitions", "images"],
+    ...["volumes", "placement", "task-properties", "task-definitions", "images", "exposure"],
     ...["deployment", "image-volumes", "roles", "jobs", "."],
   ],
   "lib/mesos/access": ["firewall", "routes", "balancers"],

@@ -2,8 +2,8 @@ import { TerraformStack } from "cdktf";
 import * as fc from "fast-check";
 import { ComposeApplication, MesosCluster, MesosTask, PathMatch, type TaskRoute } from "../../lib";
 import type { Way } from "../../lib/contracts/exposure";
-import { bypassProblems } from "../../lib/mesos/access/exposure/exposure-checks";
-import { waysTo } from "../../lib/mesos/access/exposure/ways";
+import { bypassProblems } from "../../lib/mesos/workloads/exposure/exposure-checks";
+import { waysTo } from "../../lib/mesos/workloads/exposure/ways";
 import { titleOf } from "../../lib/mesos/workloads/task-properties/task-route";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
@@ -212,8 +212,14 @@ describe("a service behind the file's own proxy", () => {
 
   it("has a way through it", () => {
     expect(synthesize(behind(LOGIN)).ways).toContainEqual({
-      ...{ kind: "proxy", proxy: "blog-nginx", protocol: "tcp", port: 80, task: "blog-web", taskPort: port },
-      ...{ ingress: [{ cidrs: EVERYONE }], guards: { hasUnreadRules: true } },
+      kind: "proxy",
+      proxy: "blog-nginx",
+      protocol: "tcp",
+      port: 80,
+      task: "blog-web",
+      taskPort: port,
+      ingress: [{ cidrs: EVERYONE }],
+      guards: { hasUnreadRules: true },
     });
   });
 

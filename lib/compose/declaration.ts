@@ -6,6 +6,7 @@ import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
 import { ApplicationUpdate } from "../mesos/workloads/deployment/application-update";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
+import type { FileService } from "../mesos/workloads/exposure/ways";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { Origin } from "../contracts/policy-format";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
@@ -76,12 +77,7 @@ export function declareApplication(
     // Others may have data in their containers.
     if (image?.paths.length === 0 && !image.isUnread) launcher.amendments.allowMoves(service.taskName);
     launcher.policies.setOrigin(service.taskName, originOf(planned));
-    launcher.exposure.services.set(service.taskName, {
-      proxy: ownProxyIn(planned, plan.services),
-      hasRoutesFromLabels: planned.routes.length > 0,
-      routeCidrs: props.routeCidrs,
-      formerRules: planned.formerRules,
-    });
+    launcher.exposure.services.set(service.taskName, fileServiceOf(planned, plan, props));
     if (planned.isOffline) launcher.policies.setOffline(service.taskName);
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)
@@ -104,6 +100,20 @@ export function declareApplication(
     return declared === undefined ? [] : [[service.name, declared] as const];
   });
   return { volume, services: new Map(services) };
+}
+
+function fileServiceOf(
+  planned: PlannedService,
+  plan: ApplicationPlan,
+  { routeCidrs }: ComposeApplicationProps,
+): FileService {
+  const { routes, formerRules } = planned;
+  return {
+    proxy: ownProxyIn(planned, plan.services),
+    hasRoutesFromLabels: routes.length > 0,
+    routeCidrs,
+    formerRules,
+  };
 }
 
 function originOf({ service, mounts }: PlannedService): Origin {

@@ -26,7 +26,7 @@ interface OpenWay {
   readonly visitors: string;
 }
 
-/** The entries of the record from `lib/mesos/access/exposure/exposure-record.ts`. Unknown ones are missing. */
+/** The entries of the record from `lib/mesos/workloads/exposure/exposure-record.ts`. Unknown ones are missing. */
 export function exposureIn(values: Values | undefined): Texts | undefined {
   return values && ((values.triggers_replace ?? {}) as Texts);
 }

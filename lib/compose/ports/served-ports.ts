@@ -1,5 +1,5 @@
 /** Finds the ports of a file's services that visitors are meant to reach through a route or a proxy, and so not directly. */
-import type { OwnProxy } from "../../mesos/access/exposure/ways";
+import type { OwnProxy } from "../../mesos/workloads/exposure/ways";
 import type { PlannedService } from "../planning/plan";
 import { UNREAD } from "../proxies/former-rules";
 import { reaches } from "../proxies/recognition";

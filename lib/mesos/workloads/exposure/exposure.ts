@@ -1,8 +1,8 @@
 import { TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import type { SharedWay, Way } from "../../../contracts/exposure";
-import type { DeclaredTasks } from "../../workloads/deployment/declared-tasks";
-import type { Routers } from "../routes/routers";
+import type { TaskSettings } from "../task-properties/task-rules";
+import type { Routers } from "../../access/routes/routers";
 import { bypassProblems, type Checked, rivalProblems, unnamedAudienceProblems } from "./exposure-checks";
 import {
   hostPortIngress,
@@ -34,7 +34,7 @@ export class Exposure {
 
   constructor(
     private readonly cluster: IConstruct,
-    private readonly tasks: DeclaredTasks,
+    private readonly tasks: { readonly specs: readonly TaskSettings[] },
     private readonly routes: Checked["routes"],
     private readonly props: ExposureProps,
   ) {

@@ -1,6 +1,6 @@
 /** The checks of the synth that read the table of exposure. */
 import { visitorsOf, type Way } from "../../../contracts/exposure";
-import type { TaskRoute } from "../../workloads/task-properties/task-route";
+import type { TaskRoute } from "../task-properties/task-route";
 import { type Guard, type Guarded, isClosed, type Loss, lostGuards, type Rivalled } from "./bypasses";
 import type { RouteAccess } from "./ingress";
 import { type FormerRule, guardsOf, requestsOf, type Surroundings } from "./ways";
