@@ -106,6 +106,17 @@ describe("set-up-router on an agent that has another version of the router", () 
     },
   );
 
+  it.each([
+    ["", true],
+    ["00000000000000000000000000000001 01 80 10 80 lo\n", false],
+  ])("with the IPv6 addresses %j, says that IPv6 is off: %s", async (addresses, isOff) => {
+    box.write("proc/net/if_inet6", addresses);
+    box.write("upload/settings.json", '{ "ipv6Cidrs": ["::/0"] }');
+    const { code, stderr } = await install();
+
+    expect([code, stderr.includes("IPv6 turned off")]).toEqual([0, isOff]);
+  });
+
   it.each(["check", "install"])("refuses to %s while another program has port 443", async (verb) => {
     box.command("ss", `echo 'LISTEN 0 511 *:443 *:* users:(("nginx",pid=9999999,fd=3))'`);
 
