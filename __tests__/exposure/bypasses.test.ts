@@ -1,15 +1,24 @@
 import { TerraformStack } from "cdktf";
 import * as fc from "fast-check";
-import { ComposeApplication, MesosCluster, MesosTask, PathMatch, type TaskRoute } from "../../lib";
+import {
+  ComposeApplication,
+  LoadBalancer,
+  MesosCluster,
+  MesosTask,
+  PathMatch,
+  type TaskRoute,
+} from "../../lib";
 import type { Way } from "../../lib/contracts/exposure";
 import { bypassProblems } from "../../lib/mesos/workloads/exposure/exposure-checks";
 import { waysTo } from "../../lib/mesos/workloads/exposure/ways";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { titleOf } from "../../lib/mesos/workloads/task-properties/task-route";
+import { orderedRoutes, parseServices } from "../../machines/runtime/router/routes";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";
 import { app, escaped, file, SOCKET, traefik, USER } from "../compose/proxies/proxied";
 import { seedsOr } from "../support/seeds";
-import { testApp } from "../support/stacks";
+import { testApp, testCluster, testStack } from "../support/stacks";
 import { hostCluster, PASSWORD as password, type Program, synthesize } from "./programs";
 import { admits, CLIENTS, isLimited, pathAtTask, PATHS, routedProgram, wayFor } from "./random-programs";
 
@@ -193,12 +202,12 @@ describe("a port of a Compose file", () => {
 });
 
 describe("a service behind the file's own proxy", () => {
-  const behind = (settings: string, services = {}): Program => ({
+  const behind = (settings: string, services = {}, published = "80:80"): Program => ({
     compose: {
       yaml: file({
         nginx: {
           image: "nginx:1.27",
-          ports: ["80:80"],
+          ports: [published],
           volumes: ["./site.conf:/etc/nginx/conf.d/site.conf:ro"],
         },
         web: { image: "app:1", ports: ["8000:3000"] },
@@ -227,6 +236,34 @@ describe("a service behind the file's own proxy", () => {
     expect(openPorts(behind("auth_basic off;"))).toEqual(["blog-nginx 80", "blog-web 8000"]);
     expect(openPorts(behind(LOGIN))).toEqual(["blog-nginx 80"]);
     expect(openPorts(behind("", { nginx: { routes: [{ port: 80 }] } }))).toEqual([]);
+  });
+
+  it("is found behind a variable", () => {
+    const program = behind(LOGIN);
+    const files = { "site.conf": `server { ${LOGIN} set $up web; proxy_pass http://$up:3000; }` };
+    expect(
+      openPorts({ compose: { ...(program.compose as NonNullable<Program["compose"]>), files } }),
+    ).toEqual(["blog-nginx 80"]);
+  });
+
+  it("gets no route without the proxy's login, although the proxy has no route", () => {
+    expect(refusalOf(behind(LOGIN, { web: { routes: [{ port }] } }))).toContain("in the proxy blog-nginx");
+  });
+
+  it("is not reached by the proxy's port around the password of its route", () => {
+    expect(openPorts(behind("", { web: { routes: [{ port }] } }, "8080:80"))).toEqual(["blog-nginx 8080"]);
+    expect(openPorts(behind("", { web: { routes: [{ port, password }] } }, "8080:80"))).toEqual([]);
+  });
+
+  it("is not reached by another port of the proxy around a password", () => {
+    const routes = [{ host, port: 80, password }, { port: 81 }];
+    expect(refusalOf(behind("", { nginx: { routes } }))).toContain(
+      "through blog-nginx without the login in the route blog.lan",
+    );
+  });
+
+  it("is listed for the command traffic, which names the proxy", () => {
+    expect(synthesize(behind("")).routing["blog-nginx"]?.upstreams).toEqual(["blog-web"]);
   });
 
   it.each<[string, TaskRoute, TaskRoute, string]>([
@@ -271,6 +308,11 @@ describe("routes in the place of a proxy's settings", () => {
   });
 
   it.each<[string, string[], ...string[]]>([
+    [
+      "the unknown middleware of a router whose entry point has TLS",
+      [RULE, "routers.a.tls=true", "routers.b.rule=PathPrefix(`/admin`)", "routers.b.middlewares=sso@file"],
+      "--entrypoints.websecure.http.tls=true",
+    ],
     ["a middleware that is defined elsewhere", [RULE, "routers.a.middlewares=sso@file"]],
     ["a rule that cannot be read", ["routers.a.rule=Header(`a`, `b`)", ...using(LOGIN).slice(1)]],
     [
@@ -297,6 +339,13 @@ describe("routes in the place of a proxy's settings", () => {
     expect(refusalOf(labelled(labels, [{}, admin]))).toContain("with the path /admin and PathMatch.PREFIX");
     expect(refusalOf(labelled(labels, [{}, { ...admin, pathMatch: PathMatch.PREFIX }]))).toBe("");
     expect(refusalOf(labelled(using("compress=true"), [{}]))).toBe("");
+    const upgrade = [
+      RULE,
+      "routers.a.middlewares=https@file",
+      RULE.replace(".a.", ".b."),
+      "routers.b.tls=true",
+    ];
+    expect(refusalOf(labelled(upgrade, [{}]))).toBe("");
   });
 
   it("leave the guarded port closed if there are none", () => {
@@ -316,6 +365,16 @@ describe("routes in the place of a proxy's settings", () => {
 });
 
 describe("router.routeCidrs", () => {
+  it("holds in staging before production has deployed it, and then follows production", () => {
+    const { routing } = synthesize(
+      { ...routed({ host: "staging.lan" }), router: { cidrs: EVERYONE, routeCidrs: OFFICE } },
+      "staging",
+    );
+    const services = parseServices(`staging-web ${JSON.stringify(routing["staging-web"])}`);
+    const networks = (defaultCidrs?: string[]) => orderedRoutes(services, { defaultCidrs })[0]?.cidrs;
+    expect([networks(), networks(["192.0.2.9/32"])]).toEqual([OFFICE, ["192.0.2.9/32"]]);
+  });
+
   it.each(["production", "staging"])("guards each route that names no networks, in %s", (environment) => {
     const routes = [
       { host: `a.${environment}.lan` },
@@ -371,4 +430,17 @@ describe("a proxy of your own on ports 80 and 443", () => {
       `home/Blog/caddy: 'publishedPorts' and 'portCidrs' must not open port 80 on a cluster with routes, got those of the task "wiki"`,
     );
   });
+});
+
+test("a published port has the visitors of a load balancer in front of it", () => {
+  const stack = testStack();
+  const cluster = testCluster(stack, { router: { cidrs: [] } });
+  new MesosTask(stack, "Web", {
+    cluster,
+    taskName: "web",
+    image: "app:1",
+    publishedPorts: [{ port, cidrs: ["10.0.0.0/16"] }],
+  });
+  new LoadBalancer(stack, "Balancer", { cluster, port, cidrs: EVERYONE });
+  expect(Launcher.of(cluster).exposure.ways.map((way) => admits(way, "192.0.2.9"))).toEqual([true]);
 });

@@ -1,6 +1,7 @@
 /** Programs for one host, with routes, ports, labels and environments. */
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
-import { clusterSummaries, type Template } from "../../client/stacks/template";
+import { specIn } from "../../cli/deploy/summary/changes";
+import { clusterSummaries, metadataOf, type Template } from "../../client/stacks/template";
 import {
   ComposeApplication,
   type ComposeApplicationProps,
@@ -14,6 +15,7 @@ import {
 } from "../../lib";
 import { NAMED_VARIABLE } from "../../lib/contracts/environment-format";
 import type { Way } from "../../lib/contracts/exposure";
+import type { Routing } from "../../lib/contracts/task-spec";
 import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { withKnownImages } from "../compose/known-images";
@@ -40,6 +42,8 @@ export interface Synthesized {
   readonly template: Template;
   readonly ways: readonly Way[];
   readonly specs: readonly TaskSettings[];
+  /** As a deploy uploads them, by the names of the tasks. */
+  readonly routing: Readonly<Record<string, Routing | undefined>>;
 }
 
 /** @throws Error with the refusals of the synth */
@@ -51,7 +55,9 @@ export function synthesize(program: Program, environment = "production"): Synthe
     // That result lacks the comments.
     const template = stack.toTerraform() as Template;
     const ways = clusterSummaries(template).flatMap(([, summary]) => summary.ways);
-    return { template, ways, specs: Launcher.of(cluster).specs };
+    const installed = [...metadataOf(template).values()].flatMap(({ installs }) => installs ?? []);
+    const routing = Object.fromEntries(installed.map(({ name, spec }) => [name, specIn(spec, {})?.routing]));
+    return { template, ways, routing, specs: Launcher.of(cluster).specs };
   } finally {
     Reflect.deleteProperty(process.env, NAMED_VARIABLE);
   }

@@ -2,8 +2,6 @@ import { once } from "node:events";
 import * as http from "node:http";
 import { setTimeout } from "node:timers/promises";
 import * as fc from "fast-check";
-import { metadataOf } from "../../client/stacks/template";
-import { specIn } from "../../cli/deploy/summary/changes";
 import type { Way } from "../../lib/contracts/exposure";
 import { routeSecrets } from "../../lib/mesos/workloads/task-definitions/routing";
 import { forwardings } from "../../lib/mesos/workloads/task-properties/published-port";
@@ -102,9 +100,7 @@ class Host {
       `nft --file '${machine.write("firewall.nft", `define ssh_ports = { 22 }\n${String(rules)}`)}'`,
     );
     const specs = cluster.flatMap((one) => one.specs).filter(({ taskName }) => taskName in ADDRESSES);
-    const installed = cluster.flatMap((one) =>
-      [...metadataOf(one.template).values()].flatMap(({ installs }) => installs ?? []),
-    );
+    const uploads = { ...cluster[0].routing, ...cluster[1].routing };
     let lines = "";
     for (const spec of specs) {
       const secrets = Object.values(routeSecrets(spec)).map(({ _value = "" }) => _value);
@@ -112,8 +108,12 @@ class Host {
         token,
         spec.routes.some(({ htpasswd }) => htpasswd === token) ? USERS : PASSWORD,
       ]);
-      const { routing } = specIn(installed.find(({ name }) => name === spec.taskName)?.spec, {}) ?? {};
-      const { stdout, stderr } = await machine.acceptTask(spec, lines, Object.fromEntries(values), routing);
+      const { stdout, stderr } = await machine.acceptTask(
+        spec,
+        lines,
+        Object.fromEntries(values),
+        uploads[spec.taskName],
+      );
       expect(stderr).toBe("");
       lines += stdout;
     }

@@ -15,7 +15,7 @@ describe("a task that takes a port of the routers", () => {
     const stack = testStack();
     new MesosTask(stack, "Proxy", { cluster: testCluster(stack, { agentCount: 1, router }), ...PROXY });
 
-    expect(JSON.stringify(stack.toTerraform())).toMatch(/routeCidrs[^\]]*203\.0\.113\.7\/32/);
+    expect(JSON.stringify(stack.toTerraform())).toMatch(/ipv4Cidrs[^\]]*203\.0\.113\.7\/32/);
   });
 
   it("opens that port on AWS only after the routers have made their routes private", () => {

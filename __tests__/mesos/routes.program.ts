@@ -126,7 +126,12 @@ describe("the routes of a task", () => {
 
   it("change without a new definition", () => {
     const before = deployed({ routes: [{ host: "a.example.com" }] });
-    const after = deployed({ routes: [{ host: "b.example.com", ...OFFICE }, { path: "/b" }] });
+    const after = deployed({
+      routes: [
+        { host: "b.example.com", ...OFFICE },
+        { path: "/b", ...OFFICE },
+      ],
+    });
 
     expect(after.uploads.json).toBe(before.uploads.json);
     expect(after.triggers.spec).not.toBe(before.triggers.spec);

@@ -2,7 +2,7 @@
 import type { Policy } from "./policy-format";
 import type { Scale } from "./scale-format";
 import type { Forwarding } from "./summary-format";
-import type { RouteSpec, TaskVersion } from "./task-spec";
+import type { RouteSpec, Routing, TaskVersion } from "./task-spec";
 
 /** A service or a job that the masters want. */
 export interface Declaration {
@@ -44,4 +44,5 @@ export interface Routes {
   /** The upload has `user` if a route has a password, and the masters have `hasPassword`. */
   readonly routes?: readonly (Partial<RouteSpec> & { readonly hasPassword?: boolean })[];
   readonly ports?: readonly (Omit<Forwarding, "cidrs"> & { readonly cidrs: readonly string[] })[];
+  readonly upstreams?: Routing["upstreams"];
 }

@@ -3,7 +3,7 @@
 /** The environment of all ordinary stacks. */
 export const PRODUCTION = "production";
 
-/** The most characters in the name of an environment, or on each side of the hyphen in that of a preview. */
+/** The most characters in the name of an environment, or on each side of the hyphen in that of a preview. It begins the names of volumes, which have 32. */
 export const LONGEST_WORD = 12;
 
 /** The variable with which users choose an environment. */

@@ -4,6 +4,9 @@ import { bitsOf, commonNetworks } from "./networks";
 /** All addresses of both families. */
 export const EVERYONE: readonly string[] = ["0.0.0.0/0", "::/0"];
 
+/** No client has this address. */
+export const NOBODY = "0.0.0.0/32";
+
 /** Stands for networks that only the deploy of another stack knows. */
 export const UNKNOWN_NETWORKS = "networks that another stack sets";
 

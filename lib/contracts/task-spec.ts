@@ -157,6 +157,8 @@ export interface JobSettings {
 export interface Routing {
   readonly routes: readonly RouteSpec[];
   readonly ports?: readonly Forwarding[];
+  /** The tasks to which it passes requests, if it is the proxy of a Compose file. */
+  readonly upstreams?: readonly string[];
   /** A short, slow hash of their passwords, keys and secret headers, which a deploy uploads. */
   readonly secretsHash?: string;
 }
@@ -188,6 +190,8 @@ export interface RouteSpec {
   /** Absent for HTTP/1.1. */
   readonly protocol?: "http2";
   readonly requestLog?: false;
+  /** Whether its `cidrs` are another stack's `router.routeCidrs`. They hold only while the routers have none. */
+  readonly hasDefaultCidrs?: true;
   /** The other environments, whose `environmentHosts` get 404. Only a route of production with a wildcard or without a host has this. */
   readonly environments?: readonly string[];
   /** Whether it has any of the following, which the router's `extended.jq` completes. */

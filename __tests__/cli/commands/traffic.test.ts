@@ -18,7 +18,7 @@ const REPLICAS = [
 ];
 const tcp = (port: number) => ({ protocol: "tcp", port });
 /** The routes, the published ports and the host ports of services. */
-let ways: Record<string, { routes?: object[]; ports?: object[]; hostPorts?: number[] }>;
+let ways: Record<string, { routes?: object[]; ports?: object[]; hostPorts?: number[]; upstreams?: string[] }>;
 let proxiedPorts: number[];
 let rules: TrafficRule[];
 let late: string[];
@@ -115,6 +115,8 @@ describe("the command traffic", () => {
 
     expect(await gaps("block 192.0.2.1")).toEqual([hostPort, hidden]);
     expect(await gaps("block 192.0.2.1", "staging")).toEqual([]);
+    expect(await gaps("maintenance web")).toEqual([proxy]);
+    ways["blog-db"] = { ports: [tcp(8080)], upstreams: ["blog-web"] };
     expect(await gaps("maintenance web")).toEqual([proxy]);
     expect(await gaps("maintenance blog")).toEqual([hostPort]);
     expect(await gaps("maintenance blog --end")).toEqual([]);

@@ -57,7 +57,7 @@ async function outcomes(url: string): Promise<string[]> {
 
 beforeAll(async () => {
   network = await PrivateNetwork.create("haproxy", "lego");
-  router = new RunningRouter(network, { trustedProxies: ["127.0.9.0/24"], routeCidrs: ["127.0.0.0/9"] });
+  router = new RunningRouter(network, { trustedProxies: ["127.0.9.0/24"], ipv4Cidrs: ["127.0.0.0/9"] });
   ({ machine } = router);
   pair = selfSigned(machine, "DNS:own.lan,DNS:*.own.lan");
   const asOnWindows = (text: string) => `\ufeff${text.replaceAll("\n", "\r\n")}`;

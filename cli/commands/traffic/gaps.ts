@@ -28,11 +28,15 @@ export function hiddenClientGaps(services: readonly Declaration[], proxied: read
   });
 }
 
-/** @param open the other services of the applications of those in maintenance */
-export function ownProxyGaps(open: readonly Declaration[]): string[] {
+/**
+ * A service on port 80 or 443 is likely a proxy too, even if the synth could not read its settings.
+ *
+ * @param open the other services of the applications of those in maintenance
+ */
+export function ownProxyGaps(open: readonly Declaration[], closed: readonly string[]): string[] {
+  const hasWebPort = ({ routes }: Declaration): boolean =>
+    routes?.ports?.some((one) => ROUTER_PORTS.some(({ port }) => port === one.port)) === true;
   return open
-    .filter(({ routes }) => routes?.ports?.some((one) => ROUTER_PORTS.some(({ port }) => port === one.port)))
-    .map(
-      ({ name }) => `requests that the proxy ${name} passes on from port 80 or 443; put it in maintenance`,
-    );
+    .filter((one) => hasWebPort(one) || one.routes?.upstreams?.some((name) => closed.includes(name)))
+    .map(({ name }) => `requests that the proxy ${name} passes on; put it in maintenance too`);
 }

@@ -178,7 +178,7 @@ async function maintenanceOf(
       !names.includes(one.name) &&
       current.every((rule) => closedBy(rule, one).length === 0),
   );
-  const gaps = [...hostPortGaps(named), ...ownProxyGaps(open)];
+  const gaps = [...hostPortGaps(named), ...ownProxyGaps(open, names)];
   const targets = names.filter((name) => closed.includes(name) || served.includes(name));
   if (targets.length > 0)
     return { subjects: targets.map((target) => ({ kind: "maintenance", target })), gaps };

@@ -102,7 +102,21 @@ export function proxySettingsOf(service: ComposeService, project: Tree): ProxySe
 }
 
 function addressesIn(text: string): Set<string> {
-  const found = [...text.matchAll(ADDRESS)].map(([, name, port = 80, bare]) => `${name ?? bare}:${port}`);
+  // With a variable, nginx looks the name up for each request: set $app web; proxy_pass http://$app:3000;
+  const values = Map.groupBy(
+    text.matchAll(/\bset[ \t]{1,20}\$(\w{1,64})[ \t]{1,20}["']?([\w.:/-]{1,300})/g),
+    ([, name]) => name,
+  );
+  const expanded = text.replace(
+    /\$\{?(\w{1,64})\}?(:\d{1,5})?/g,
+    (whole, name: string, port: string = "") =>
+      values
+        .get(name)
+        ?.slice(0, MOST_SITES)
+        .map(([, , value]) => ` server ${value}${port} `)
+        .join("") ?? whole,
+  );
+  const found = [...expanded.matchAll(ADDRESS)].map(([, name, port = 80, bare]) => `${name ?? bare}:${port}`);
   return new Set(found.map((one) => one.toLowerCase()));
 }
 

@@ -1,5 +1,7 @@
 /** Finds the ports of a file's services that visitors are meant to reach through a route or a proxy, and so not directly. */
-import type { OwnProxy } from "../../mesos/workloads/exposure/ways";
+import type { Guards } from "../../contracts/exposure";
+import { guardsOf, type OwnProxy } from "../../mesos/workloads/exposure/ways";
+import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { PlannedService } from "../planning/plan";
 import { UNREAD } from "../proxies/former-rules";
 import { reaches } from "../proxies/recognition";
@@ -14,9 +16,18 @@ export interface ServicePort {
   readonly port: number;
 }
 
-/** Whether a service has routes, from its properties or from its labels. */
-export function hasRoutes({ service, routes }: PlannedService): boolean {
-  return (service.options.routes ?? routes).length > 0;
+/** The routes of a service, from its properties or from its labels. */
+function routesOf({ service, routes }: PlannedService): readonly TaskRoute[] {
+  return service.options.routes ?? routes.map(({ route }) => route);
+}
+
+/** Whether a service has any. */
+export function hasRoutes(planned: PlannedService): boolean {
+  return routesOf(planned).length > 0;
+}
+
+function hasAny(guards: Guards): boolean {
+  return Object.keys(guards).length > 0;
 }
 
 /** The tasks to which a service passes requests, and its guards; undefined if it is no proxy. */
@@ -46,10 +57,18 @@ export function servedPorts(
   all: readonly ServiceWithProxy[],
   page?: ServicePort,
 ): (planned: PlannedService, port: number) => string | undefined {
-  const behind = new Map<string, string>();
+  const [behind, before] = [new Map<string, string>(), new Set<string>()];
+  const guarded = new Set(
+    all.flatMap((one) =>
+      routesOf(one)
+        .filter((route) => route.redirectTo === undefined && hasAny(guardsOf(route)))
+        .map(({ port = one.properties.ports?.[0] }) => `${one.service.taskName}:${port}`),
+    ),
+  );
   for (const planned of all) {
     const { name, keys } = planned.service;
     const { upstreams = [], guards } = ownProxyIn(planned, all) ?? {};
+    if (upstreams.some(({ task, port }) => guarded.has(`${task}:${port}`))) before.add(name);
     const isRouted = hasRoutes(planned) || name === page?.service;
     if (!isRouted && !(guards?.hasUnreadRules && keys.ports?.length)) continue;
     const reason = isRouted
@@ -57,13 +76,15 @@ export function servedPorts(
       : `it would bypass the login or the rules on addresses of ${name}`;
     for (const { task, port } of upstreams) behind.set(`${task}:${port}`, reason);
   }
-  return ({ service, routes, formerRules }, target) => {
-    const isRouted = (service.options.routes ?? routes.map(({ route }) => route)).some(
+  return (planned, target) => {
+    const { service, formerRules } = planned;
+    const isRouted = routesOf(planned).some(
       ({ port = target, redirectTo }) => port === target && redirectTo === undefined,
     );
     if (isRouted || (service.name === page?.service && target === page.port)) return "a route serves it";
+    if (before.has(service.name)) return "it passes requests to a service whose route has guards";
     const wasGuarded = formerRules.some(
-      ({ taskPort = target, guards }) => taskPort === target && Object.keys(guards).length > 0,
+      ({ taskPort = target, guards }) => taskPort === target && hasAny(guards),
     );
     return wasGuarded
       ? "it would bypass the guards in the settings of its proxy"

@@ -1,4 +1,5 @@
 /** Turns the rules of proxies into the routes of services. */
+import { NOBODY } from "../../contracts/exposure";
 import { RouteCertificate } from "../../mesos/workloads/task-properties/route-certificate";
 import { hasPublicName, PathMatch, titleOf } from "../../mesos/workloads/task-properties/task-route";
 import type { ComposeService } from "../planning/service";
@@ -19,8 +20,8 @@ export interface PlannedRoute {
   readonly needsCertificate: boolean;
 }
 
-/** No client has this address. */
-export const NOBODY = ["0.0.0.0/32"];
+/** The networks of a route that only keeps requests from a wider one. */
+export const CLOSED = [NOBODY];
 
 type Reporter = Pick<Surroundings, "report" | "attempt">;
 
@@ -99,7 +100,7 @@ function answers(choices: readonly Choice[], { attempt }: Reporter): Answered[] 
       const route = {
         host,
         ...((isExact || path !== "/") && { path, pathMatch: isExact ? PathMatch.EXACT : PathMatch.PREFIX }),
-        ...(answer ?? { port: wider?.route.port, redirectTo: wider?.route.redirectTo, cidrs: NOBODY }),
+        ...(answer ?? { port: wider?.route.port, redirectTo: wider?.route.redirectTo, cidrs: CLOSED }),
       };
       if (titles.has(titleOf(route)))
         throw orRoutes(
@@ -114,7 +115,7 @@ function answers(choices: readonly Choice[], { attempt }: Reporter): Answered[] 
 }
 
 function effectOf(route: Answer, target: string | undefined): string {
-  if (route.cidrs === NOBODY) return "closed";
+  if (route.cidrs === CLOSED) return "closed";
   const parts = [
     target === undefined ? `port ${route.port}` : `redirects to ${target}`,
     route.pathMatch === PathMatch.EXACT && "only this path",

@@ -2,9 +2,10 @@ import { Fn } from "cdktf";
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
 import { defined } from "../planning/service";
-import { NOBODY, type PlannedRoute } from "./planned-routes";
+import { CLOSED, type PlannedRoute } from "./planned-routes";
 import type { ComposeServiceOptions } from "../planning/compose-service-options";
 import type { PlannedService } from "../planning/plan";
+import { admittedBy } from "../../contracts/exposure";
 import { commonNetworks } from "../../contracts/networks";
 
 /**
@@ -70,8 +71,8 @@ export function withinNetworks(
   return services.map((service) => ({
     ...service,
     routes: service.routes.map((planned) => {
-      const cidrs = planned.route.cidrs ? commonNetworks(planned.route.cidrs, within) : networks;
-      return { ...planned, route: { ...planned.route, cidrs: cidrs?.length === 0 ? NOBODY : cidrs } };
+      const cidrs = planned.route.cidrs ? commonNetworks(planned.route.cidrs, admittedBy(within)) : networks;
+      return { ...planned, route: { ...planned.route, cidrs: cidrs?.length === 0 ? CLOSED : cidrs } };
     }),
   }));
 }

@@ -186,7 +186,9 @@ function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
 }
 
 function specOf(scope: Construct, task: CompleteTask): TaskSpec {
-  const spec = serviceSpec(Launcher.of(task.cluster).followed.withVersions(scope, task), othersBeside(scope));
+  const { followed, exposure } = Launcher.of(task.cluster);
+  const context = { ...exposure.routingFor(task.taskName), environments: othersBeside(scope) };
+  const spec = serviceSpec(followed.withVersions(scope, task), context);
   return withSecretHashes(scope, task, spec);
 }
 

@@ -1,4 +1,5 @@
 /** The lines of HAProxy's configuration that find a request's client, and compare it with networks. */
+import { admittedBy, EVERYONE } from "../../../lib/contracts/exposure";
 import { bitsOf, networkText } from "../../../lib/contracts/networks";
 import { MOST_PROXIES } from "../../../lib/contracts/router";
 import type { RouterSettings } from "../../runtime/router/routes";
@@ -6,7 +7,7 @@ import type { RouterSettings } from "../../runtime/router/routes";
 /** The settings that say who may connect, and whose word counts. */
 export type ClientSettings = Pick<
   RouterSettings,
-  "trustedProxies" | "edgeProxies" | "routeCidrs" | "ipv6Cidrs"
+  "trustedProxies" | "edgeProxies" | "ipv4Cidrs" | "ipv6Cidrs"
 >;
 
 /** A line has at most 64 words. */
@@ -42,9 +43,9 @@ function networks(name: string, sample: string, cidrs: readonly string[]): Itera
 }
 
 /** For the frontend, after the answers that everyone gets. A host may have no firewall, so the router itself limits IPv6. */
-export function strangers({ routeCidrs, ipv6Cidrs = [] }: ClientSettings): string[] {
-  if (routeCidrs === undefined && ipv6Cidrs.length === 0) return [];
-  const admitted = ["127.0.0.1", "::1", ...(routeCidrs ?? ["0.0.0.0/0"]), ...ipv6Cidrs];
+export function strangers({ ipv4Cidrs, ipv6Cidrs = [] }: ClientSettings): string[] {
+  if (ipv4Cidrs === undefined && ipv6Cidrs.length === 0) return [];
+  const admitted = ["127.0.0.1", "::1", ...(ipv4Cidrs ?? ["0.0.0.0/0"]), ...ipv6Cidrs];
   return [...networks("admitted", "src", admitted), "  use_backend none unless admitted"];
 }
 
@@ -80,6 +81,6 @@ function hop(number: number, hasEdge: boolean): string[] {
 
 /** For the backend of a route with `cidrs`. */
 export function networkCheck(cidrs: readonly string[]): string[] {
-  if (cidrs.includes("0.0.0.0/0") && !cidrs.some((one) => one.includes(":"))) return [];
+  if (admittedBy(cidrs) === EVERYONE) return [];
   return [...networks("allowed", "var(txn.client)", cidrs), "  http-request deny unless allowed"];
 }

@@ -5,7 +5,7 @@
  */
 import { environmentHosts } from "../../../lib/contracts/host-names";
 import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../../lib/contracts/guarded-paths";
-import { backendName, type Route, titleOf } from "../../runtime/router/routes";
+import { backendName, type Route } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { acl, type ClientSettings, networkCheck, proxies, strangers } from "./haproxy-clients";
 import { CLIENT_SEC, clientSec, http2, RESPONSE_SEC } from "./haproxy-http2";
@@ -19,7 +19,12 @@ import {
   VERDICT,
 } from "./haproxy-traffic";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
-import { CONFIGURATION_HEADER, NO_ROUTE_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
+import {
+  CONFIGURATION_HEADER,
+  NO_ROUTE_HEADER,
+  REPLICAS_HEADER,
+  routeKey,
+} from "../../../lib/contracts/router";
 
 /** All that a configuration depends on, apart from the routes. */
 export interface ProxySettings extends ClientSettings {
@@ -234,10 +239,10 @@ function* guards(route: Route, index: number, isCertified: boolean): Iterable<st
     yield "  http-request redirect prefix https://%[var(txn.host)] code 308 unless { var(txn.scheme) -m str https }";
   // Before the login, so that they limit guesses too.
   yield* limits(route, index);
-  if (route.users !== undefined) return yield* userCheck(route, index, quoted(titleOf(route)));
+  if (route.users !== undefined) return yield* userCheck(route, index, quoted(routeKey(route)));
   if (login === undefined) return;
   const isLoggedIn = `{ req.fhdr(authorization),word(2,' '),sha2(256),hex -i ${login} }`;
-  yield `  http-request auth realm ${quoted(titleOf(route))} unless ${isLoggedIn}`;
+  yield `  http-request auth realm ${quoted(routeKey(route))} unless ${isLoggedIn}`;
 }
 
 function* answers({ page, redirectTo, copies, port, task }: Route): Iterable<string> {

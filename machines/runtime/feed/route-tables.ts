@@ -42,6 +42,7 @@ export interface DeclaredRoute extends Pick<
   | "port"
   | "redirectTo"
   | "cidrs"
+  | "hasDefaultCidrs"
   | "page"
   | "rateLimits"
   | "responseTimeoutSec"
@@ -80,4 +81,6 @@ export interface ServiceRoutes {
   readonly copies: number;
   readonly routes: readonly DeclaredRoute[];
   readonly ports?: readonly DeclaredPort[];
+  /** As in `Routing`. */
+  readonly upstreams?: readonly string[];
 }

@@ -13,8 +13,8 @@ export interface RouterSettings {
   readonly proxiedPorts?: readonly number[];
   /** The networks of Cloudflare or a load balancer. Visitors may be in them too, so only one address of a request counts as such a proxy. */
   readonly edgeProxies?: readonly string[];
-  /** The only networks that get routes. By default, the firewall decides. */
-  readonly routeCidrs?: readonly string[];
+  /** The only IPv4 networks that get routes. By default, the firewall decides. */
+  readonly ipv4Cidrs?: readonly string[];
   /** The only IPv6 networks that get routes. Without one, the router listens only on IPv4. Values from Terraform may turn out to be IPv4. */
   readonly ipv6Cidrs?: readonly string[];
   /** The networks of routes that name none. */
@@ -84,7 +84,9 @@ export function orderedRoutes(services: readonly Service[], settings: RouterSett
       ...route,
       task,
       copies,
-      cidrs: route.cidrs ?? settings.defaultCidrs,
+      cidrs: route.hasDefaultCidrs
+        ? (settings.defaultCidrs ?? route.cidrs)
+        : (route.cidrs ?? settings.defaultCidrs),
       certificate: certificateOf(route, settings),
     })),
   );
@@ -99,10 +101,6 @@ function certificateOf(route: DeclaredRoute, settings: RouterSettings): Route["c
   if (settings.behindHttps || route.host === undefined) return "none";
   const canBeOrdered = route.isPublic || settings.acmeServer !== undefined;
   return route.certificate === "automatic" && !canBeOrdered ? "none" : route.certificate;
-}
-
-export function titleOf({ host = "*", path }: Route): string {
-  return host + path;
 }
 
 /** `copies.lua` reads the task and the port from it. The index is that in `orderedRoutes`. */

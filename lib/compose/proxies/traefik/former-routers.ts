@@ -8,7 +8,7 @@ import { GuardRefusal, orRefusal, Refusal, type Setting, Settings, unlessRefused
 import { configurationOf } from "./configuration";
 import { Definitions, type Source } from "./definitions";
 import { EntryPoints } from "./entry-points";
-import { answerAfter, isUpgrade, mayBeLogin, type Step } from "./middlewares";
+import { answerAfter, mayBeLogin, type Step } from "./middlewares";
 import { Provider } from "./provider";
 import { matchesOf } from "./rule";
 
@@ -57,10 +57,14 @@ function rulesOf(router: Settings, source: Source, { around, definitions, points
   ];
   const found = unlessRefused(() => definitions.steps(lists, source));
   const { steps = [], missing } = found ?? {};
-  const hasTls = router.has("tls") || source.settings.find(/^http\.routers\.[^.]+\.tls/) === undefined;
-  // Beside a router with TLS, one without it is nearly always the redirect to HTTPS.
-  if (!hasTls && (missing !== undefined || steps.some(isUpgrade))) return [];
-  const isUnread = found === undefined || missing !== undefined || entrances instanceof GuardRefusal;
+  const hasTls =
+    router.has("tls") || (!(entrances instanceof Refusal) && entrances.some((one) => one.hasTls));
+  const hasTwin = routersOf(source).some(
+    (one) => one.has("tls") && one.get("rule")?.value === router.get("rule")?.value,
+  );
+  // Beside a router with TLS for the same requests, an unknown middleware is nearly always the redirect to HTTPS.
+  const mayBeHidden = missing !== undefined && (hasTls || !hasTwin);
+  const isUnread = found === undefined || mayBeHidden || entrances instanceof GuardRefusal;
   const [rule, origin] = [router.get("rule"), (lists.at(-1) ?? (router.first as Setting)).name];
   const taskPort = Number(settings.get("loadbalancer.server.port")?.value) || undefined;
   return ((rule && unlessRefused(() => matchesOf(rule))) ?? [EVERYTHING]).flatMap((match) => {

@@ -331,7 +331,7 @@ export class Routers extends Construct {
       requestLogMiB: options.requestLogMiB,
       sharedAddress,
       peers: sharedAddress && this.props.peers,
-      ...(all.length > 0 && { publishesPorts: true, routeCidrs: this.routeCidrs(options) }),
+      ...(all.length > 0 && { publishesPorts: true, ipv4Cidrs: this.ipv4Cidrs(options) }),
       ...(networkBalancer && all.some(({ port }) => port === DNS_PORT) && { dnsPort: BALANCED_DNS_PORT }),
     };
   }
@@ -340,7 +340,7 @@ export class Routers extends Construct {
    * The networks to which the routers must limit their routes themselves, because a firewall opens their ports to more for a task. That
    * happens before the task takes the ports, and also if its deploy fails.
    */
-  private routeCidrs({ cidrs }: RouterOptions): string[] | undefined {
+  private ipv4Cidrs({ cidrs }: RouterOptions): string[] | undefined {
     const opened = this.published.all.filter(isWebPort).flatMap((one) => one.cidrs);
     if (opened.every((one) => cidrs.includes(one))) return undefined;
     return cidrs;

@@ -13,7 +13,6 @@ import { ValidationError } from "../../../errors";
 import { invalid, validateKnownList } from "../../../private/value-checks";
 
 const MOST_NAMES = 20;
-/** The name of a volume has at most 32 characters, and begins with that of its environment. */
 const NAME = new RegExp(`^[a-z][a-z0-9]{0,${LONGEST_WORD - 1}}(?:-\\*)?$`);
 
 /**

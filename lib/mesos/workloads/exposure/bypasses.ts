@@ -78,18 +78,32 @@ function unlimitedPaths(limit: Limit, guarded: Rivalled, open: Rivalled): Paths 
   return shared && open.guards.limits?.some(counts) ? undefined : shared;
 }
 
+/** Each route is compared with all others, so a list of networks is read only once. */
+function once<Key extends object, Value>(read: (key: Key) => Value): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>();
+  return (key) => known.get(key) ?? (known.set(key, read(key)).get(key) as Value);
+}
+
+const networksOf = once((cidrs: readonly string[]) => {
+  const admits = containedIn(admittedBy(cidrs));
+  const isUnknown = cidrs.some((one) => bitsOf(one) === undefined);
+  return { admits, isUnknown, text: cidrs.toSorted().join(), isClosed: !EVERYONE.every(admits) };
+});
+
+/** Without networks in `router.cidrs`, you may open the routers' ports by a rule of your own. */
+const visitorsBy = once(({ ingress, guards }: OpenWay) =>
+  visitorsOf({ ingress: ingress?.some(({ cidrs }) => cidrs.length > 0) ? ingress : undefined, guards }),
+);
+
 /** Values that only Terraform knows cannot be compared. The route must then have networks of its own, or the same. */
 function keepsNetworks(cidrs: readonly string[], open: OpenWay): boolean {
-  // You may open the routers' ports by a rule of your own.
-  const ingress = open.ingress?.some((one) => one.cidrs.length > 0) ? open.ingress : undefined;
-  const visitors = visitorsOf({ ingress, guards: open.guards });
-  const isAdmitted = containedIn(admittedBy(cidrs));
-  if (visitors.every((one) => cidrs.includes(one) || isAdmitted(one)) || !isClosed({ cidrs })) return true;
-  const isUnknown = [...cidrs, ...(open.guards.cidrs ?? [])].some((one) => bitsOf(one) === undefined);
-  return isUnknown && open.namesNetworks && isClosed(open.guards);
+  const [wanted, found] = [networksOf(cidrs), networksOf(open.guards.cidrs ?? EVERYONE)];
+  if (!wanted.isClosed || wanted.text === found.text) return true;
+  if (visitorsBy(open).every((one) => wanted.admits(one) || cidrs.includes(one))) return true;
+  return (wanted.isUnknown || found.isUnknown) && open.namesNetworks && found.isClosed;
 }
 
 /** Whether the networks of a route keep anyone out. */
-export function isClosed({ cidrs }: Guards): boolean {
-  return !EVERYONE.every(containedIn(admittedBy(cidrs)));
+export function isClosed({ cidrs = EVERYONE }: Guards): boolean {
+  return networksOf(cidrs).isClosed;
 }

@@ -1,9 +1,10 @@
 /** The checks of the synth that read the table of exposure. */
 import { visitorsOf, type Way } from "../../../contracts/exposure";
+import { routeKey } from "../../../contracts/router";
 import type { TaskRoute } from "../task-properties/task-route";
 import { type Guard, type Guarded, isClosed, type Loss, lostGuards, type Rivalled } from "./bypasses";
 import type { RouteAccess } from "./ingress";
-import { type FormerRule, guardsOf, requestsOf, type Surroundings } from "./ways";
+import { type FormerRule, guardsOf, type OwnProxy, requestsOf, type Surroundings } from "./ways";
 
 /** A route, with the name and the construct path of its task. */
 export interface DeclaredRoute {
@@ -39,7 +40,8 @@ interface RoutedWay extends Omit<Way, "requests">, Rivalled, DeclaredRoute {
 }
 
 /** Some guards, as `bypasses` and messages name them. */
-interface Protected extends Rivalled, Partial<Pick<RoutedWay, "taskPort" | "proxy" | "isFromFile">> {
+interface Protected
+  extends Rivalled, Partial<Pick<RoutedWay, "taskPort" | "proxy" | "route" | "isFromFile">> {
   readonly name: string;
   readonly owner: string;
 }
@@ -56,7 +58,7 @@ export function bypassProblems({ ways, routes, access, services }: Checked): str
   );
   const routed = ways.flatMap(({ requests, ...way }): RoutedWay[] => {
     if (requests === undefined) return [];
-    const title = titleOf(requests);
+    const title = routeKey(requests);
     const declared = routes.get(title) as DeclaredRoute;
     const isFromFile = services.get(declared.taskName)?.hasRoutesFromLabels === true;
     return [
@@ -70,9 +72,16 @@ export function bypassProblems({ ways, routes, access, services }: Checked): str
       },
     ];
   });
+  const routedTasks = new Set(routed.map(({ taskName }) => taskName));
+  const proxies = [...services].filter(([name]) => !routedTasks.has(name));
+  const unrouted = Map.groupBy(
+    proxies.flatMap(([name, { proxy }]) => proxyProtections(name, proxy)),
+    ({ task }) => task,
+  );
   return [...Map.groupBy(routed, ({ task }) => task)].flatMap(([task, own]) => {
     const guarded = [
       ...own.flatMap((way) => protections(way, services)),
+      ...(unrouted.get(task) ?? []),
       ...formerProtections(services.get(task)?.formerRules ?? []),
     ];
     return own.flatMap((way) => problemOf(way, guarded) ?? []);
@@ -85,6 +94,22 @@ function protections(way: RoutedWay, services: Checked["services"]): Protected[]
   return guards
     ? [own, { ...way, guards, name: PROXY, owner: `the proxy ${way.proxy}`, isFromFile: true }]
     : [own];
+}
+
+/** A proxy without a route has its ports, or has lost them to the routers. Its guards count for all paths in either case. */
+function proxyProtections(
+  name: string,
+  { upstreams = [], guards = {} }: Partial<OwnProxy> = {},
+): (Protected & { task: string })[] {
+  const common = {
+    requests: { path: "" },
+    guards,
+    rivals: [],
+    name: PROXY,
+    owner: `the proxy ${name}`,
+    isFromFile: true,
+  };
+  return upstreams.map(({ task, port }) => ({ ...common, task, taskPort: port }));
 }
 
 function formerProtections(rules: readonly FormerRule[]): Protected[] {
@@ -102,8 +127,11 @@ function problemOf(way: RoutedWay, guarded: readonly Protected[]): string | unde
   const open = { ...way, namesNetworks: route.cidrs !== undefined };
   const found = guarded
     .filter(({ name, taskPort: port = taskPort }) => port === taskPort && !route.bypasses?.includes(name))
-    // Two ways through a proxy are compared where they reach it.
-    .filter((one) => one.proxy === undefined || proxy === undefined)
+    // A proxy's own guards cover all ways through it, and two routes to one of its ports are compared there.
+    .filter(
+      (one) =>
+        proxy === undefined || one.proxy !== proxy || (one.name !== PROXY && one.route?.port !== route.port),
+    )
     // Routes from labels do what the file's proxy did, and its author has asked for each.
     .filter(({ isFromFile }) => !isFromFile || !way.isFromFile)
     .map((one) => ({ ...one, lost: lostGuards(one, open) }))
@@ -149,16 +177,12 @@ export function unnamedAudienceProblems({ ways, routes, services }: Checked): st
       visitorsOf(way).includes("0.0.0.0/0"),
   );
   if (closed === undefined || open?.requests === undefined) return [];
-  const title = titleOf(open.requests);
+  const title = routeKey(open.requests);
   return [
     `${routes.get(title)?.path}: 'routes' must name their networks beside an application with 'routeCidrs', got none for ${title}, which ` +
       `everyone would reach, while "${closed.task}" is private; to keep all routes private, move 'routeCidrs' into the cluster's 'router'. ` +
       `To make this one public, give it cidrs: ["0.0.0.0/0"], or give its application those 'routeCidrs'`,
   ];
-}
-
-function titleOf({ host = "*", path }: Guarded["requests"]): string {
-  return host + path;
 }
 
 /** An error message if the stack has routes, while a task in any stack takes port 80 or 443 from the routers. */

@@ -1,6 +1,7 @@
 import { TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import type { SharedWay, Way } from "../../../contracts/exposure";
+import type { RoutingContext } from "../task-definitions/routing";
 import type { TaskSettings } from "../task-properties/task-rules";
 import type { Routers } from "../../access/routes/routers";
 import { bypassProblems, type Checked, rivalProblems, unnamedAudienceProblems } from "./exposure-checks";
@@ -54,7 +55,13 @@ export class Exposure {
     return waysTo(this.tasks.specs, {
       routes: this.routeAccess,
       services: this.services,
-      publishedPort: (cidrs) => routerIngress(cidrs, routers),
+      publishedPort: ({ port, protocol, cidrs }) => [
+        ...routerIngress(cidrs, routers),
+        // A `LoadBalancer` connects from the VPC, for visitors of its own.
+        ...hostPortIngress(port, this.openings).filter(
+          ({ via }) => protocol === "tcp" && via === "load balancer",
+        ),
+      ],
       hostPort: (port) => routers && hostPortIngress(port, this.openings, lacksFirewall),
     });
   }
@@ -63,6 +70,16 @@ export class Exposure {
   public get sharedWays(): SharedWay[] {
     const { routers, lacksFirewall } = this.props;
     return sharedWays(routers?.options && this.routeAccess, this.openings, lacksFirewall);
+  }
+
+  /** The facts about a task's routes that come from beyond the task. */
+  public routingFor(taskName: string): RoutingContext {
+    const { routers } = this.props;
+    const upstreams = this.services.get(taskName)?.proxy?.upstreams.map(({ task }) => task) ?? [];
+    return {
+      routeCidrs: routers ? undefined : this.routeAccess?.routeCidrs,
+      upstreams: [...new Set(upstreams)],
+    };
   }
 
   /** The access to the routes, for other stacks and projects. */

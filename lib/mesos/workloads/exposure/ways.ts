@@ -1,5 +1,6 @@
 /** Makes the table of exposure. */
 import type { Guards, Ingress, Requests, Way } from "../../../contracts/exposure";
+import type { Forwarding } from "../../../contracts/summary-format";
 import { forwardings } from "../task-properties/published-port";
 import { hostOf, pathOf, type TaskRoute } from "../task-properties/task-route";
 import type { TaskSettings } from "../task-properties/task-rules";
@@ -38,7 +39,7 @@ export interface Surroundings {
   readonly routes?: RouteAccess;
   /** By the names of their tasks. */
   readonly services: ReadonlyMap<string, FileService>;
-  publishedPort(cidrs: readonly string[]): Ingress[];
+  publishedPort(port: Forwarding): Ingress[];
   /** Undefined if the firewall is in another stack. */
   hostPort(port: number): Ingress[] | undefined;
 }
@@ -65,14 +66,15 @@ function directWays(
         { kind: "route", ...common, taskPort: route.port, requests, ingress: around.routes?.ingress, guards },
       ];
     }),
-    ...forwardings({ publishedPorts }).map(({ protocol, port, taskPort, cidrs }): Way => {
+    ...forwardings({ publishedPorts }).map((published): Way => {
+      const { protocol, port, taskPort } = published;
       return {
         kind: "published port",
         ...common,
         protocol,
         taskPort,
         port,
-        ingress: around.publishedPort(cidrs),
+        ingress: around.publishedPort(published),
       };
     }),
     ...hostPorts.map((port): Way => ({

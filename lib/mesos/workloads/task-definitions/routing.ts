@@ -1,4 +1,5 @@
 import { Token } from "cdktf";
+import { NOBODY, UNKNOWN_NETWORKS } from "../../../contracts/exposure";
 import type { RouteSpec, Routing } from "../../../contracts/task-spec";
 import { forwardings } from "../task-properties/published-port";
 import { hasPublicName, hostOf, pathOf, RouteProtocol, type TaskRoute } from "../task-properties/task-route";
@@ -10,12 +11,21 @@ export function isRouted(spec: TaskSettings): boolean {
   return spec.routes.length + forwardings(spec).length > 0;
 }
 
-/**
- * The routes and published ports of a task without secrets; undefined if it has none.
- *
- * @param environments the others of the program, if the task is production's
- */
-export function routingOf(spec: TaskSettings, environments?: readonly string[]): Routing | undefined {
+/** The facts about a task's routes that come from beyond the task. */
+export interface RoutingContext {
+  /** The other environments of the program, if the task is production's. */
+  readonly environments?: readonly string[];
+  /** The `router.routeCidrs` of a cluster in another stack, which may not be deployed yet. */
+  readonly routeCidrs?: readonly string[];
+  /** The tasks to which it passes requests, if it is a proxy. */
+  readonly upstreams?: readonly string[];
+}
+
+/** The routes and published ports of a task without secrets; undefined if it has none. */
+export function routingOf(
+  spec: TaskSettings,
+  { environments, routeCidrs, upstreams = [] }: RoutingContext = {},
+): Routing | undefined {
   if (!isRouted(spec)) return undefined;
   const { routes } = spec;
   const ports = forwardings(spec);
@@ -25,7 +35,8 @@ export function routingOf(spec: TaskSettings, environments?: readonly string[]):
       path: pathOf(route),
       port: route.port,
       redirectTo: route.redirectTo?.replace(/\/$/, ""),
-      cidrs: route.cidrs,
+      cidrs: route.cidrs ?? routeCidrs?.map((one) => (one === UNKNOWN_NETWORKS ? NOBODY : one)),
+      hasDefaultCidrs: routeCidrs && route.cidrs === undefined ? true : undefined,
       user: (route.password ?? route.htpasswd) === undefined ? undefined : (route.user ?? "admin"),
       page: route.unavailablePage,
       certificate: route.certificate?._kind ?? "automatic",
@@ -39,6 +50,7 @@ export function routingOf(spec: TaskSettings, environments?: readonly string[]):
       ...extensions(route),
     })),
     ...(ports.length > 0 && { ports }),
+    ...(upstreams.length > 0 && { upstreams }),
   };
 }
 

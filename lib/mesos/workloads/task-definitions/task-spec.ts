@@ -16,7 +16,7 @@ import type { TaskSecret } from "../task-properties/task-secret";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { containerSpec, unlessEmpty } from "../task-properties/container-spec";
-import { isRouted, routingOf } from "./routing";
+import { isRouted, type RoutingContext, routingOf } from "./routing";
 
 /** Key of the traits of a mount. It is a symbol, because they are no public property. */
 export const TRAITS = Symbol("traits");
@@ -26,18 +26,14 @@ export interface VolumeWithTraits extends TaskVolume {
   readonly [TRAITS]?: MountTraits;
 }
 
-/**
- * The spec of a service.
- *
- * @param environments as for `routingOf`
- */
-export function serviceSpec(task: TaskSettings, environments?: readonly string[]): TaskSpec {
+/** The spec of a service. */
+export function serviceSpec(task: TaskSettings, context?: RoutingContext): TaskSpec {
   return {
     ...commonSpec(task),
     updateStrategy: task.updateStrategy === UpdateStrategy.STOP_FIRST ? "STOP_FIRST" : "START_FIRST",
     replicas: task.replicas,
     autoscaling: task.autoscaling && loadPolicyOf(task.autoscaling),
-    routing: routingOf(task, environments),
+    routing: routingOf(task, context),
   };
 }
 

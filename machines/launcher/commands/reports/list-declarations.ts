@@ -78,5 +78,5 @@ function routesOf(host: Host, name: string): Routes | undefined {
     cidrs,
     hasPassword: login !== undefined,
   }));
-  return all && { routes, ports: all.ports };
+  return all && { routes, ports: all.ports, upstreams: all.upstreams };
 }

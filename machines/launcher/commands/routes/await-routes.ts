@@ -1,8 +1,7 @@
 import type { WaitEvent } from "../../../../lib/contracts/requests/waits";
-import { portKey, type Uncertified } from "../../../../lib/contracts/router";
+import { portKey, type Uncertified, routeKey } from "../../../../lib/contracts/router";
 import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";
-import { titleOf } from "../../../runtime/router/routes";
 import { askLeader } from "../../feed/ask-leader";
 import { readShared, routersAmong } from "../../routes/router";
 import { parseRouting, routesFile, routesIn } from "../../routes/service-routes";
@@ -23,7 +22,7 @@ export async function awaitRoutes(
   const routes = routesIn(context, [line]);
   emit({
     kind: "routed",
-    text: `the routers serve ${name} at ${[...routes.map(titleOf), ...(parseRouting(line)?.ports ?? []).map(portKey)].join(", ")}`,
+    text: `the routers serve ${name} at ${[...routes.map(routeKey), ...(parseRouting(line)?.ports ?? []).map(portKey)].join(", ")}`,
   });
   if (readShared(context, "names")?.trim())
     await reportCertificates(
