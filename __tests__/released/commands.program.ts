@@ -14,10 +14,10 @@ const REMOVED: readonly string[] = [];
  * Prints all that the commands in the current folder accept: each name, each option like `logs --since VALUE`, and the numbers of
  * arguments up to 4.
  */
-const describeIn = (folder: string): string => `
+const DESCRIBE = `
 require("tsx/cjs");
-const { COMMANDS, loadCommand } = require("./${folder}/commands/index.ts");
-const { addClusterOptions } = require("./${folder}/command-line/cluster-options.ts");
+const { COMMANDS, loadCommand } = require("./cli/commands/index.ts");
+const { addClusterOptions } = require("./cli/command-line/cluster-options.ts");
 const flagsOf = ({ long, short, required, optional }) =>
   [long, short].filter(Boolean).flatMap((flag) => required ? flag + " VALUE" : optional ? [flag, flag + " VALUE"] : flag);
 const accepts = (args, count) =>
@@ -28,9 +28,9 @@ console.log(JSON.stringify(COMMANDS.flatMap(({ name, kind }) => {
   return [...options.flatMap(flagsOf), ...counts.map((count) => "with " + count + " arguments")].map((words) => name + " " + words);
 })));`;
 
-function syntaxOf(cwd: string, folder: string): string[] {
+function syntaxOf(cwd: string): string[] {
   return JSON.parse(
-    execFileSync(process.execPath, ["--eval", describeIn(folder)], { cwd, encoding: "utf8" }),
+    execFileSync(process.execPath, ["--eval", DESCRIBE], { cwd, encoding: "utf8" }),
   ) as string[];
 }
 
@@ -49,12 +49,12 @@ const manifestIn = (folder: string) =>
 describe(`the manual of ${DOCUMENTED_RELEASE}`, () => {
   it("shows only commands and options that still exist", () => {
     const options = new Set(manual.match(/(?<![\w-])--?[a-z][\w-]*/gi));
-    const shown = syntaxOf(directory, "tools").filter((line) => {
+    const shown = syntaxOf(directory).filter((line) => {
       const [, word = ""] = line.split(" ");
       return !word.startsWith("-") || options.has(word);
     });
 
-    const today = new Set(syntaxOf(REPOSITORY, "cli"));
+    const today = new Set(syntaxOf(REPOSITORY));
 
     expect(shown).toEqual(expect.arrayContaining(["deploy --auto-approve", "status --stack VALUE"]));
     expect(shown.filter((line) => !today.has(line))).toEqual(REMOVED);

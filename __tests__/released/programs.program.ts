@@ -1,6 +1,6 @@
 /** The programs that follow the manual of `DOCUMENTED_RELEASE` must keep working. The changelog lists each exception here. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "../../development/package/extract-commit";
 import { GIVEN_IMAGES } from "../../lib/contracts/context-keys";
@@ -24,6 +24,7 @@ const IMAGE_VOLUMES = {
   "postgres:17": ["/var/lib/postgresql/data"],
   "redis:6.0.17-alpine": ["/data"],
   "redis:7": ["/data"],
+  "redis:8": ["/data"],
   "wordpress:6": ["/var/www/html"],
 };
 
@@ -40,7 +41,7 @@ const images = Object.entries(IMAGE_VOLUMES).map(([name, paths]) => [
   { Volumes: Object.fromEntries(paths.map((path) => [path, {}])) },
 ]);
 const env = {
-  PATH: process.env.PATH,
+  PATH: `${home}:${process.env.PATH}`,
   HOME: home,
   CDKTF_MESOS_IMAGE_LOOKUP: "off",
   CDKTF_CONTEXT_JSON: JSON.stringify({ [GIVEN_IMAGES]: Object.fromEntries(images) }),
@@ -53,6 +54,8 @@ let sources: Map<string, string>;
 
 beforeAll(() => {
   for (const folder of [checkout, root, home]) mkdirSync(folder);
+  // One program asks a password manager.
+  writeFileSync(join(home, "op"), "#!/bin/sh\necho the-session-key\n", { mode: 0o755 });
   checkOutRelease(checkout, DOCUMENTED_RELEASE, [...MANUAL, "tools"]);
   projects = writeProjects(checkout, root, env);
   const files = projects.flatMap((name) =>

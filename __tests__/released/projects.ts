@@ -1,18 +1,9 @@
 import { execFileSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { REPOSITORY } from "../docs/pages";
 import { linkModules } from "../simulation/rehearsal/small-project";
 import { manualIn, type Snippet, snippetsOf } from "./manual";
-import { COMPOSE_FILE, editedPrograms, framed } from "./snippet-programs";
+import { completed, COMPOSE_FILE, editedPrograms, framed } from "./snippet-programs";
 
 const BLOG = "--compose blog/compose.yaml";
 const HOST = "--host admin@203.0.113.7";
@@ -44,6 +35,8 @@ const NEW: Readonly<Record<string, string>> = {
  */
 export function writeProjects(checkout: string, root: string, env: NodeJS.ProcessEnv): string[] {
   linkModules(join(root, "node_modules"));
+  // Some programs are in a folder of the application.
+  writeFileSync(join(root, "compose.yaml"), COMPOSE_FILE);
   const manual = manualIn(checkout);
   const unused = new Map(snippetsOf(manual, "ts", "js", "yaml").map((one) => [one.place, one]));
   const all = new Map(unused);
@@ -54,6 +47,7 @@ export function writeProjects(checkout: string, root: string, env: NodeJS.Proces
   const write = (name: string, program: string): string => {
     const files = { "main.ts": program, "cdktf.json": "{}", "compose.yaml": COMPOSE_FILE };
     writeFiles(join(root, name), files);
+    writeFiles(join(root, name, "web"), { Dockerfile: "FROM nginx:1.27\n" });
     return name;
   };
 
@@ -78,15 +72,16 @@ export function writeProjects(checkout: string, root: string, env: NodeJS.Proces
     .filter(({ language }) => language === "ts")
     .map(({ place }) => write(place.replace(/\W/g, "-"), framed(take(place))));
 
-  const [blog, shop] = [join(root, "blog-cluster"), REPOSITORY].map((folder) =>
-    readFileSync(join(folder, "main.ts"), "utf8"),
-  ) as [string, string];
-  const edited = Object.entries(editedPrograms(take, blog, shop)).map(([name, text]) => write(name, text));
-  symlinkSync(join(REPOSITORY, "lib"), join(root, "shop/lib"));
+  const lines = [...unused.values()].flatMap((snippet) => {
+    const program = completed(snippet);
+    return program === undefined ? [] : write(take(snippet.place).place.replace(/\W/g, "-"), program);
+  });
+  const blog = readFileSync(join(root, "blog-cluster/main.ts"), "utf8");
+  const edited = Object.entries(editedPrograms(take, blog)).map(([name, text]) => write(name, text));
 
   const missed = [...unused.values()].filter(({ language }) => language === "js").map(({ place }) => place);
   if (missed.length > 0) throw new Error(`each fragment must be in a program, but not ${missed.join(", ")}`);
-  return [infra, ...examples, ...Object.keys(NEW), ...blocks, ...edited];
+  return [infra, ...examples, ...Object.keys(NEW), ...blocks, ...lines, ...edited];
 }
 
 function writeFiles(folder: string, files: Readonly<Record<string, string>>): void {

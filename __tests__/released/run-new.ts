@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 
 const [checkout = "", ...calls] = process.argv.slice(2);
-const load = createRequire(join(checkout, "tools/"));
+const load = createRequire(join(checkout, "cli/"));
 
 /** No terminal, no key, and no host answers. */
 const AROUND = { env: {}, print: () => undefined, run: async () => ({ stdout: "", stderr: "" }) };

@@ -8,14 +8,7 @@ import { MANUAL, manualIn, snippetsOf, textOf } from "./manual";
 type Context = Record<string, unknown>;
 
 /** The settings that are refused on purpose, with a part of the message. */
-const REFUSED: Readonly<Record<string, string>> = {
-  '"fixedAddresses": false': "delete the line",
-  '"shopRoutes": false': "delete the line",
-  '"shopVolumes": false': "delete the line",
-  '"artifacts": { "docker": [{ "kind": "onImage" }] }': "delete the key",
-  '"artifacts": { "mesosDns": [{ "kind": "onImage" }] }': "delete the key",
-  '"artifacts": { "weave": [{ "kind": "onImage" }] }': "delete the key",
-};
+const REFUSED: Readonly<Record<string, string>> = {};
 
 const NETWORK = {
   vpcId: "vpc-0123456789abcdef0",
@@ -57,9 +50,8 @@ it(`the settings in the manual of ${DOCUMENTED_RELEASE} are still valid`, () => 
     ...(text.match(/(?<=`)"\w+": [^`]+(?=`)/g) ?? []),
     // the defaults in the table of settings
     ...[...text.matchAll(/^\| `(\w+)` \| `CDKTF_MESOS_\w+` \| `([^`]+)` \|/gm)].map(
-      ([, name, value = ""]) => `"${name}": ${/^(?:\d+|false)$/.test(value) ? value : `"${value}"`}`,
+      ([, name, value = ""]) => `"${name}": ${/^(?:\d+|true|false)$/.test(value) ? value : `"${value}"`}`,
     ),
-    ...["mesosDns", "weave", "docker"].map((key) => `"artifacts": { "${key}": [{ "kind": "onImage" }] }`),
   ];
 
   const refused = fragments.flatMap((fragment) => {
@@ -67,7 +59,7 @@ it(`the settings in the manual of ${DOCUMENTED_RELEASE} are still valid`, () => 
     return refusal === undefined ? [] : [[fragment, refusal]];
   });
 
-  expect(fragments).toEqual(expect.arrayContaining(['"shopRoutes": true', '"masterType": "t3.small"']));
+  expect(fragments).toEqual(expect.arrayContaining(['"masterType": "t3.small"']));
   expect(Object.fromEntries(refused)).toEqual(
     Object.fromEntries(Object.entries(REFUSED).map(([key, part]) => [key, expect.stringContaining(part)])),
   );

@@ -11,7 +11,7 @@ export const FIRST_RELEASE = "561a810";
 export const SECOND_RELEASE = "5f41f44";
 
 /** The last release. Programs and scripts that follow its manual must keep working. */
-export const DOCUMENTED_RELEASE = "62b1d828";
+export const DOCUMENTED_RELEASE = "23960014";
 
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;

@@ -1,7 +1,7 @@
 /** The real files of the last release that knew of no format, against a master with the present one. */
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
-import { checkOutRelease, DOCUMENTED_RELEASE } from "../../../development/package/extract-commit";
+import { checkOutRelease } from "../../../development/package/extract-commit";
 import { NODE_JS } from "../../../lib/contracts/file-paths";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
@@ -30,7 +30,7 @@ function stored(): string {
 
 beforeAll(async () => {
   fs.mkdirSync(sandbox.path("old"));
-  checkOutRelease(sandbox.path("old"), DOCUMENTED_RELEASE);
+  checkOutRelease(sandbox.path("old"), "62b1d828");
   execFileSync(process.execPath, ["launcher/bundle.js"], { cwd: sandbox.path("old") });
   upload(sandbox.path("old/lib/mesos/launcher"), "old-upload");
   upload(launcherFolder(), "upload");
