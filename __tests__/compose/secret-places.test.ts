@@ -122,6 +122,19 @@ describe("a mounted folder that is served", () => {
       'image: caddy, volumes: [".:/srv", "./conf:/etc/caddy"]',
       { "conf/Caddyfile": ":80 {\n  root * /srv\n}" },
     ],
+    [
+      `image: nginx, volumes: [".:/srv/site", "${CONFIG}"]`,
+      { "conf/a.conf": "location /site/ { root /srv; }" },
+    ],
+    [
+      `image: nginx, volumes: [".:/site", "${CONFIG}"]`,
+      { "conf/a.conf": "location /a { return 404; }\nroot /site;" },
+    ],
+    [`image: nginx, volumes: [".:/site", "${CONFIG}"]`, { "conf/a.conf": "location /a/ { alias /site/; }" }],
+    [
+      `image: nginx, volumes: [".:${HTML}", "${CONFIG}"]`,
+      { "conf/a.conf": `location = /50x.html { root ${HTML}; }` },
+    ],
     ['image: caddy, volumes: [".:/srv"], command: caddy file-server', {}],
     ['image: python, volumes: [".:/site"], command: python -m http.server -d /site 80', {}],
   ])("has no secrets with %s", (keys, files) => {
@@ -269,6 +282,43 @@ services:
   });
 });
 
+describe("a variant of .env that nothing names", () => {
+  const PRODUCTIONS = [".env.bak", ".env.local", ".env.prod", ".env.production.local"];
+  const FILES = {
+    ...Object.fromEntries(
+      [...PRODUCTIONS, ".env.staging.local", ".env.test"].map((one) => [one, ENV[".env"]]),
+    ),
+    ".env.old": "PORT=80",
+  };
+
+  it.each([
+    ["production", PRODUCTIONS],
+    ["staging", [".env.staging.local"]],
+  ])("is mounted in %s only if it has no passwords of another environment", (environment, own) => {
+    const { uploaded } = sent('services: { web: { image: node, volumes: [".:/app"] } }', FILES, {
+      environment,
+    });
+
+    expect(uploaded.sort()).toEqual([...own, ".env.old", ".env.test", "compose.yaml"].sort());
+  });
+
+  it("is replaced by staging's own in a mount by its name, which must exist", () => {
+    const yaml = 'services: { web: { image: node, volumes: ["./.env.local:/app/.env.local:ro"] } }';
+    const staging = (files: Files) => sent(yaml, { ...FILES, ...files }, { environment: "staging" });
+
+    expect(() => staging({})).toThrow(/write those of staging into .*\.env\.local\.staging/);
+    expect(staging({ ".env.local.staging": "A=own" }).archiveOf("web")).toContain("A=own");
+  });
+
+  it("does not bring production's passwords into staging's image", () => {
+    const files = { ...FILES, Dockerfile: "FROM a\nCOPY . /app" };
+
+    expect(() => sent("services: { web: { build: . } }", files, { environment: "staging" })).toThrow(
+      /must not have production's .*\.env\.bak/,
+    );
+  });
+});
+
 describe("a build", () => {
   const built = (Dockerfile: string, files: Files = {}, options?: Options) =>
     sent(
@@ -282,6 +332,8 @@ describe("a build", () => {
     `FROM nginx\nCOPY * ${HTML}/`,
     "FROM php:8-apache\nCOPY . .",
     `FROM a AS files\nCOPY . /src\nFROM nginx\nCOPY --from=files /src ${HTML}`,
+    `FROM a\nCOPY . /src\nFROM nginx\nCOPY --from=0 /src ${HTML}`,
+    "FROM a\nCOPY . /site\nCMD cd /site && http-server -p 8080",
   ])("that serves its folder gets no secrets: %j", (Dockerfile) => {
     expect(built(Dockerfile)).toEqual(["Dockerfile"]);
   });
@@ -301,6 +353,23 @@ describe("a build", () => {
       expect(sent(project(`build: ., ${keys}`), files).built).toEqual(["Dockerfile", "site.conf"]);
     },
   );
+
+  it.each([
+    "CMD http-server -p 8080 -c-1 dist",
+    "CMD cd dist && python3 -m http.server",
+    "CMD npm i -g http-server && http-server dist",
+    "COPY static.conf /etc/nginx/conf.d/",
+    "ENV A=1 \\\n  ROOT=/app",
+    "CMD rails db:migrate",
+  ])("keeps .env, and gets no other secret, with %j", (line) => {
+    const files = { "static.conf": "server {\n  location /static/ {\n    root /app;\n  }\n}" };
+
+    expect(built(`FROM a\nWORKDIR /app\nCOPY . .\nRUN npm run build\n${line}`, files)).toEqual([
+      ".env",
+      "Dockerfile",
+      "static.conf",
+    ]);
+  });
 
   it("gets a file that its Dockerfile or .dockerignore names", () => {
     expect(built("FROM a\nCOPY prod.env /app/", { ".dockerignore": ".env\n!keys/db" })).toEqual([

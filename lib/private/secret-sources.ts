@@ -1,5 +1,5 @@
 /** The one list of the files from which a program reads secrets. Builds, uploads and `files` ask it what they must leave out. */
-import { readdirSync, realpathSync } from "node:fs";
+import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import type { IConstruct } from "constructs";
 import { attempt } from "../contracts/attempt";
@@ -7,7 +7,7 @@ import { groupOf, PRODUCTION } from "../contracts/environment-format";
 import { PropertyError } from "../errors";
 import { type Environments, environmentsOf, hasWord } from "./environments";
 import { isWithin, statsOf } from "./file-kind";
-import { hasPassword, isPassword } from "./passwords";
+import { hasPassword, hasPasswordLine, isPassword } from "./passwords";
 import { atSynth } from "./synth-output";
 
 /**
@@ -26,6 +26,9 @@ export interface SecretSource {
 }
 
 const DOTENV = /^\.env(?:$|[.~_-])(?!example|sample|dist|template)/;
+
+/** The names of copies of production's `.env`, and of the files that frameworks lay over it. */
+const OF_PRODUCTION = /^\.env(?:~$|[._-](?:local|bak|backup|old|orig|save|prod|production)(?![a-z]))/;
 
 /** Whether a file has a name like `.env` or `.env.local`, under which applications and build tools read it themselves. */
 export function isDotenv(path: string): boolean {
@@ -82,7 +85,7 @@ export class SecretSources {
     const listed = (one: string) =>
       this.names.has(basename(one)) ? (this.files.get(one) ?? this.files.get(inRealFolder(one))) : undefined;
     const isSibling = isDotenv(path) && listed(join(dirname(path), ".env")) !== undefined;
-    return listed(path) ?? (isSibling && statsOf(path)?.isFile() ? { kinds: new Set() } : undefined);
+    return listed(path) ?? (isSibling && statsOf(path)?.isFile() ? this.sibling(path) : undefined);
   }
 
   /** The files in a folder that `find` knows, as paths that begin with it. */
@@ -155,6 +158,15 @@ export class SecretSources {
   private get groups(): string[] {
     const names = this.environments?.names;
     return names === undefined ? [] : [PRODUCTION, ...names].map(groupOf);
+  }
+
+  /** Only its name shows whose it is. One without a password, or one like `.env.test`, may go to every environment. */
+  private sibling(path: string): SecretSource {
+    const name = basename(path);
+    const named = this.groups.find((group) => group !== PRODUCTION && hasWord(name, group));
+    const group = named ?? (OF_PRODUCTION.test(name) ? PRODUCTION : undefined);
+    const isSecret = group !== undefined && hasPasswordLine(attempt(() => readFileSync(path, "utf8")) ?? "");
+    return { group: isSecret ? group : undefined, kinds: new Set() };
   }
 
   /** A file that the chosen environment reads is its own, whatever else its name suggests. */

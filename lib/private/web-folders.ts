@@ -42,7 +42,10 @@ const SETTINGS_FOLDERS = [
 
 /** A root in the settings of nginx, Caddy, Apache or lighttpd, or in a variable like `APACHE_DOCUMENT_ROOT`. */
 const ROOT =
-  /(?:(?:^|[{;])\s*(?:root(?:[ \t]+\*)?|alias)|(?:document[_-]?|web)root)[ \t=]+["']?(\/[^\s"';$]*)(?=[\s"';]|$)/gim;
+  /(?:(?:^|[{;])\s*(?:root(?:[ \t]+\*)?|alias)(?!=)|(?:document[_-]?|web)root)[ \t=]+["']?(\/[^\s"';$]*)(?=[\s"';]|$)/gim;
+
+/** The text from a block of nginx for one path up to its `root`, which serves only that path below it. */
+const ROOT_OF_PATH = /^location\s+(?:=|\^~)?\s*(\/[^\s{]*)\s*\{[^{}]*\broot\s+[^\s;]*$/;
 
 /** Comments, and the block of nginx for the challenges of a certificate authority, whose root serves nothing else. */
 const IDLE_SETTINGS = /^[ \t]*#.*|\blocation\b[^{\n]*acme-challenge[^}]*\}/gm;
@@ -50,6 +53,8 @@ const IDLE_SETTINGS = /^[ \t]*#.*|\blocation\b[^{\n]*acme-challenge[^}]*\}/gm;
 /** The commands that serve their working directory, or the folder in an option. With a script as its router, PHP does not. */
 const FILE_SERVER = /\b(?:http\.server|http-server|file-server|php -S(?!.*\.php\b)|httpd -f)(?=\s|$)(.*)/;
 const FOLDER_OPTION = /(?:^ |\s(?:-[dth]|--root|--directory)[ =])(?![-\d])([\w./-]+)(?=\s|$)/;
+/** The options of `http-server`, which may come before its folder. */
+const OTHER_OPTIONS = / (?:-[pa]|--port) \S+| -\S+/g;
 
 const WEB_SERVER = /nginx|apache|httpd|caddy|openresty/;
 const NO_WEB_SERVER = /fpm|\b(?:cli|composer|node|python|ruby)\b/;
@@ -93,15 +98,17 @@ export class WebFolders {
     const { image, texts = [], command = "", workdir = workdirOf(image) } = container;
     const files = SETTINGS_FOLDERS.flatMap((folder) => this.sourcesOf(folder)).flatMap(filesIn);
     this.settings = [...texts, ...files.map(textOf)].join("\n").replace(IDLE_SETTINGS, "");
-    const [, options] = FILE_SERVER.exec(command) ?? [];
-    const named = [
-      ...[...this.settings.matchAll(ROOT)].map(([, root = ""]) => root),
-      ...(options === undefined ? [] : [FOLDER_OPTION.exec(options)?.[1] ?? "."]),
-    ].flatMap((root) => (posix.resolve(workdir, root) === "/" ? [] : posix.resolve(workdir, root)));
+    const named = [...rootsIn(this.settings), ...rootsOfCommand(command, workdir)]
+      .map(({ root, part }) => ({ root: posix.resolve(workdir, root), part }))
+      .filter(({ root }) => root !== "/");
     const isServer = WEB_SERVER.test(image) || !NO_WEB_SERVER.test(image);
     const isReplaced = (root: string) =>
-      named.some((one) => isWithin(one, root)) || (root === PHP_ROOT && this.hasPublicFolder(root));
-    this.roots = [...named, ...DEFAULT_ROOTS.filter((root) => isServer && !isReplaced(root))];
+      named.some((one) => one.root !== root && isWithin(one.root, root)) ||
+      (root === PHP_ROOT && this.hasPublicFolder(root));
+    this.roots = [
+      ...named.map(({ root, part = "." }) => posix.resolve(root, `./${part}`)),
+      ...DEFAULT_ROOTS.filter((root) => isServer && !isReplaced(root)),
+    ];
   }
 
   /** The path in the container at which a file of this computer is served, if there is any. */
@@ -147,6 +154,32 @@ export class WebFolders {
       return isWithin(target, path) ? source : [];
     });
   }
+}
+
+/** A folder that a server is told to serve. */
+interface Root {
+  readonly root: string;
+  /** The path in it, if the server hands out nothing else. */
+  readonly part?: string;
+}
+
+function rootsIn(settings: string): Root[] {
+  return [...settings.matchAll(ROOT)].map(({ 0: text, 1: root = "", index }) => {
+    const block = settings.slice(Math.max(0, settings.lastIndexOf("location", index)), index + text.length);
+    return { root, part: ROOT_OF_PATH.exec(block)?.[1] };
+  });
+}
+
+/** It follows `cd`, and skips the step that installs the server. */
+function rootsOfCommand(command: string, workdir: string): Root[] {
+  let folder = workdir;
+  return command.split(/&&|;/).flatMap((step) => {
+    folder = posix.resolve(folder, /\bcd ([\w./-]+)\s*$/.exec(step)?.[1] ?? ".");
+    const [call, options = ""] = FILE_SERVER.exec(step) ?? [];
+    if (call === undefined || /\b(?:npm|yarn|pnpm) .*\b(?:i|install|add) /.test(step)) return [];
+    const words = call.startsWith("http-server") ? options.replace(OTHER_OPTIONS, "") : options;
+    return { root: posix.resolve(folder, FOLDER_OPTION.exec(words)?.[1] ?? ".") };
+  });
 }
 
 function filesIn(path: string): string[] {

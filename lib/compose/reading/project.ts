@@ -91,13 +91,22 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
 }
 
 /** Replaces production's files in `secrets`, and the `configs` and mounts of single files with its secrets, such as `.env`. */
-function withOwnSecretFiles(project: Tree, { environment, sources }: Reading): Tree {
+function withOwnSecretFiles(project: Tree, { environment, sources, findings }: Reading): Tree {
   if (environment === undefined) return project;
   const isOfOther = (path: string) => sources?.isOfOther(path) === true;
   const replaced = (tree: Tree, key: string, isSecret: (path: string) => boolean): Tree => {
     const path = find(tree, key);
     if (typeof path?.value !== "string" || !isSecret(path.value)) return tree;
-    return withMember(tree, key, { ...path, value: environment.ownFile(path.value) });
+    const value = environment.ownFile(path.value);
+    // Nothing else reads a file like `.env.local`, so its mount would vanish in silence.
+    if (key === "source" && sources?.find(path.value)?.kinds.size === 0 && !statsOf(value))
+      findings.add(
+        "refused",
+        path.at,
+        [],
+        `${path.value} has production's passwords; write those of ${environment.name} into ${value}`,
+      );
+    return withMember(tree, key, { ...path, value });
   };
   const withSecrets = mapMembers(project, "secrets", (secret) =>
     replaced(secret, "file", (path) => path !== NO_FILE),

@@ -81,7 +81,7 @@ class ContextSecrets {
     if (source?.kinds.has("private")) return true;
     if (this.build.exceptions.includes(path)) return false;
     if ((this.sources.groupOf(file) ?? PRODUCTION) !== PRODUCTION) return true;
-    if (source === undefined || this.instructions.split(/[^\w.-]+/).includes(basename(path))) return false;
+    if (source === undefined || this.isNamed(path)) return false;
     const served = this.servedPath(file);
     if (source.kinds.has("definition")) return served !== undefined;
     const mayBeRead =
@@ -114,6 +114,12 @@ class ContextSecrets {
         `, got a Dockerfile that copies them to ${served}`,
       );
     this.warn(`the build gets ${JSON.stringify(file)}, so the image may keep its secrets; ${fixFor(path)}`);
+  }
+
+  /** A name without a dot, such as that of `secrets/db`, may be any word of a command. So it counts only with its folder. */
+  private isNamed(path: string): boolean {
+    const name = basename(path).includes(".") ? basename(path) : path;
+    return this.instructions.split(/[^\w./-]+/).some((word) => `/${word}`.endsWith(`/${name}`));
   }
 
   private servedPath(file: string): string | undefined {

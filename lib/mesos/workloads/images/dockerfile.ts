@@ -62,11 +62,14 @@ export function readDockerfile(text: string, options: DockerfileOptions = {}): D
   // The builder sets variables like TARGETARCH.
   const lookup = (name: string) => globals.get(name) ?? (PLATFORM.test(name) ? UNKNOWN : undefined);
   let last: Stage | undefined;
+  let stages = 0;
   for (const instruction of instructionsOf(text)) {
     const value = (word: string) => expand(word, instruction.escape, lookup);
     if (instruction.keyword === "FROM") {
       const [from = "", , name] = rawWords(instruction).map(value);
       last = { from, parent: named.get(from.toLowerCase()), instructions: [] };
+      // `COPY --from` may also give its number.
+      named.set(String(stages++), last);
       if (name !== undefined) named.set(name.toLowerCase(), last);
     } else if (last !== undefined) last.instructions.push(instruction);
     else if (instruction.keyword === "ARG")
