@@ -215,6 +215,20 @@ describe("the certificate of a single name", () => {
 
     expect((await master.certificate()).subjectAltName).toBe("DNS:single.test");
   });
+
+  it("is ordered over IPv6 too", async () => {
+    // This network has no way to the IPv4 address.
+    for (const [record, address] of Object.entries({ a: "192.0.2.1", aaaa: "::1" }))
+      await authority.output(
+        `curl --silent --noproxy '*' --data '{"host":"six.test.","addresses":["${address}"]}' 127.0.0.1:8055/add-${record}`,
+      );
+    router.machine.settings({ acmeServer: SETTINGS.acmeServer, ipv6Cidrs: ["::/0"] });
+    await router.restart();
+    await router.serve((await first.accept("web", [{ host: "six.test", port: 3000 }])).stdout);
+    const master = await new Master({ dnsProvider: undefined }).keep(["six.test"]);
+
+    expect((await master.certificate()).subjectAltName).toBe("DNS:six.test");
+  });
 });
 
 describe("an order whose record comes late", () => {
