@@ -275,10 +275,21 @@ services:
     ]);
   });
 
-  it("keeps its .env in one container", () => {
-    expect(
-      secrets(sent('services: { app: { image: "php:8-apache", volumes: [".:/var/www/html"] } }', FILES)),
-    ).toContain(".env");
+  const inOne = (keys: string, files: Files = {}) =>
+    secrets(sent(`services: { app: { ${keys}, volumes: [".:/var/www/html"] } }`, { ...FILES, ...files }));
+
+  it.each<[string, Files?]>([
+    ['image: "example/laravel-apache:1"', {}],
+    ['image: "php:8-apache", environment: { APACHE_DOCUMENT_ROOT: /var/www/html/public }', {}],
+    ['image: "php:8-apache"', { ".htaccess": "RewriteRule ^(.*)$ public/$1 [L]" }],
+  ])("keeps its .env in one container with %s and %j", (keys, files) => {
+    expect(inOne(keys, files)).toContain(".env");
+  });
+
+  it("is refused if Apache would serve the whole project", () => {
+    expect(() => inOne('image: "php:8-apache"')).toThrow(
+      "is served with the secrets in .env, which its code reads",
+    );
   });
 });
 
@@ -330,6 +341,7 @@ describe("a build", () => {
   it.each([
     `FROM nginx\nCOPY . ${HTML}`,
     `FROM nginx\nCOPY * ${HTML}/`,
+    `FROM nginx\nCOPY --exclude=*.md . ${HTML}`,
     "FROM php:8-apache\nCOPY . .",
     `FROM a AS files\nCOPY . /src\nFROM nginx\nCOPY --from=files /src ${HTML}`,
     `FROM a\nCOPY . /src\nFROM nginx\nCOPY --from=0 /src ${HTML}`,

@@ -57,6 +57,7 @@ const FOLDER_OPTION = /(?:^ |\s(?:-[dth]|--root|--directory)[ =])(?![-\d])([\w./
 const OTHER_OPTIONS = / (?:-[pa]|--port) \S+| -\S+/g;
 
 const WEB_SERVER = /nginx|apache|httpd|caddy|openresty/;
+const STOCK_APACHE = /^(?:docker\.io\/)?(?:library\/)?php:.*apache/;
 const NO_WEB_SERVER = /fpm|\b(?:cli|composer|node|python|ruby)\b/;
 
 /** The folders in which frameworks have all that is public. */
@@ -140,10 +141,17 @@ export class WebFolders {
     return [this.settings, ...rules].some((text) => DENIAL.test(text));
   }
 
-  /** Frameworks such as Laravel cannot run unless the server has their public folder as its root. */
+  /**
+   * Frameworks such as Laravel need their public folder as the root, so an image that we do not know is likely to have it. PHP's own image
+   * serves everything, unless its settings or a `.htaccess` name that folder.
+   */
   private hasPublicFolder(root: string): boolean {
     const has = (name: string) => this.sourcesOf(`${root}/${name}`).some((one) => statsOf(one) !== undefined);
-    return PUBLIC.some(has) && !["index.php", "index.html"].some(has);
+    const rules = [this.settings, ...this.sourcesOf(`${root}/.htaccess`).map(textOf)];
+    const mayBeRoot = (path: string): boolean =>
+      !STOCK_APACHE.test(this.container.image) ||
+      rules.some((text) => text.split(/\W+/).includes(path.split("/")[0] ?? ""));
+    return PUBLIC.some((path) => has(path) && mayBeRoot(path)) && !["index.php", "index.html"].some(has);
   }
 
   /** The paths of this computer that are at or below a path of the container. */

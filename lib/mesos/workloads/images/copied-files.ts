@@ -24,27 +24,29 @@ export function builtContainer(
     depth < MOST_STAGES
       ? builtContainer(folder, dockerfile, { ...options, target }, depth + 1).placements
       : [];
-  const placements = steps.flatMap(({ sources, destination, from }: BuildStep): Placement[] => {
-    if (destination === undefined) return [];
-    const target = posix.resolve(destination);
-    const placed = (source: string): Placement => ({
-      source,
-      target:
-        destination.endsWith("/") && statsOf(source)?.isFile()
-          ? posix.join(target, basename(source))
-          : target,
-    });
-    if (from === undefined) return sources.flatMap((source) => matches(folder, source)).map(placed);
-    return ofStage(from.stage).flatMap((inner) =>
-      from.paths.flatMap((path) => {
-        if (isWithin(path, inner.target))
-          return placed(join(inner.source, posix.relative(inner.target, path)));
-        return isWithin(inner.target, path)
-          ? { ...inner, target: posix.join(target, posix.relative(path, inner.target)) }
-          : [];
-      }),
-    );
-  });
+  const placements = steps.flatMap(
+    ({ sources, partly = sources, destination, from }: BuildStep): Placement[] => {
+      if (destination === undefined) return [];
+      const target = posix.resolve(destination);
+      const placed = (source: string): Placement => ({
+        source,
+        target:
+          destination.endsWith("/") && statsOf(source)?.isFile()
+            ? posix.join(target, basename(source))
+            : target,
+      });
+      if (from === undefined) return partly.flatMap((source) => matches(folder, source)).map(placed);
+      return ofStage(from.stage).flatMap((inner) =>
+        from.paths.flatMap((path) => {
+          if (isWithin(path, inner.target))
+            return placed(join(inner.source, posix.relative(inner.target, path)));
+          return isWithin(inner.target, path)
+            ? { ...inner, target: posix.join(target, posix.relative(path, inner.target)) }
+            : [];
+        }),
+      );
+    },
+  );
   return { image, placements, texts: [dockerfile], command, workdir };
 }
 

@@ -26,6 +26,8 @@ export interface DockerfileOptions {
 export interface BuildStep {
   /** Paths or patterns of the context that it copies as they are. It has none if it runs a program, or takes files from elsewhere. */
   readonly sources: readonly string[];
+  /** Those of which it copies only a part, with `--exclude`. */
+  readonly partly?: readonly string[];
   /** Absolute, and with a final slash if it is written as a folder. Without it, the step may change any path. */
   readonly destination?: string;
   /** The stage or image from which it copies, and the absolute paths there. */
@@ -154,9 +156,11 @@ class Build {
       [...flags.keys()].every((flag) => ["chown", "chmod", "link"].includes(flag)) &&
       words.every((word) => known(word) && !changed.test(word));
     const stage = flags.get("from");
+    const paths = words.map((word) => posix.resolve("/", word).slice(1) || ".");
     this.steps.push({
+      ...(flags.has("exclude") && { partly: paths }),
       ...(stage && { from: { stage, paths: words.map((word) => posix.resolve("/", word)) } }),
-      sources: isPlain ? words.map((word) => posix.resolve("/", word).slice(1) || ".") : [],
+      sources: isPlain ? paths : [],
       destination: path !== undefined && /(?:^|\/)\.?$/.test(last) ? posix.join(path, "/") : path,
     });
   }
