@@ -1,3 +1,5 @@
+// jsii compiles for ES2023, which lacks `Map.groupBy`. Node 26 has it.
+/// <reference lib="es2024.collection" />
 export { ComposeApplication } from "./compose/compose-application";
 export { ComposeApplicationProps } from "./compose/compose-application-props";
 export { ComposeMount, ComposeServiceOptions } from "./compose/planning/compose-service-options";
