@@ -206,7 +206,7 @@ describe("a file's own proxy", () => {
     const publishedPorts = [{ port: 81, cidrs: MINE, keepClientAddress: true }];
 
     expect(() => Testing.synth(stack, true)).toThrow(
-      'on a cluster with routes, got those of the task "wiki"',
+      'no visitor would reach those, got the routes of the task "wiki"',
     );
     expect(() => new MesosTask(stack, "Other", { ...task, publishedPorts })).toThrow(
       "must come with an 'application'",

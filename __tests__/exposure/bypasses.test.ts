@@ -72,6 +72,14 @@ describe("two routes to one port", () => {
       "the rate limit",
     ],
     [
+      "a route that takes the path of a limit",
+      [
+        { host, rateLimits: [{ path: "/admin/login", requests: 3 }] },
+        { host, path: "/admin" },
+      ],
+      "give blog.lan/admin 'rateLimits' for the path /admin/login",
+    ],
+    [
       "another spelling",
       [{ path: "/admin", password }, { host }, { host, path: "/admin", port: 81 }],
       "the login",
@@ -117,7 +125,7 @@ describe("two routes to one port", () => {
     const routes = [
       { path: "/admin", password },
       { path: "/metrics", cidrs: OFFICE },
-      { host, bypasses: ["*/admin"] },
+      { host, bypasses: ["*/admin", "*/typo"] },
     ];
     expect(refusalOf(routed(...routes))).toContain('bypasses: ["*/admin","*/metrics"]');
   });
@@ -427,7 +435,7 @@ describe("a proxy of your own on ports 80 and 443", () => {
     });
     withKnownImages(() => new ComposeApplication(home, "Blog", { cluster, files, portCidrs: EVERYONE }));
     expect(() => program.synth()).toThrow(
-      `home/Blog/caddy: 'publishedPorts' and 'portCidrs' must not open port 80 on a cluster with routes, got those of the task "wiki"`,
+      `home/Blog/caddy: 'publishedPorts' and 'portCidrs' must not open port 80 on a cluster with routes, because no visitor would reach those, got the routes of the task "wiki"`,
     );
   });
 });

@@ -46,7 +46,7 @@ function main(): void {
   const { version, replicas, port, stopsFirst = false, moreRoutes = false } = declared;
   const route = { host: NAMES.notes, port, healthPath: "/health" };
   const more: TaskRoute[] = [
-    { ...route, host: NAMES.second },
+    { ...route, host: NAMES.second, bypasses: [NAMES.notes, `${NAMES.notes}/admin`] },
     { ...route, path: "/admin", password: Fn.lower("OPEN-SESAME") },
     { host: NAMES.redirected, redirectTo: `https://${NAMES.notes}` },
   ];

@@ -12,7 +12,7 @@ export interface RouterOptions {
    * Networks that may use each route that has no `cidrs` of its own, at most 1000. Others get the status 403.
    *
    * It keeps sites private while `cidrs` is open for Let's Encrypt. The routers apply it, so it also covers the routes of other stacks
-   * and projects. To make one route public, give it `cidrs: ["0.0.0.0/0"]`.
+   * and projects. If you remove it, their routes keep the networks of their last deploy until the next one. To make one route public, give it `cidrs: ["0.0.0.0/0"]`.
    *
    * @default - all that reach the routers
    */

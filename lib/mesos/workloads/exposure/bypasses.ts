@@ -71,7 +71,11 @@ type Limit = NonNullable<Guards["limits"]>[number];
 function unlimitedPaths(limit: Limit, guarded: Rivalled, open: Rivalled): Paths | undefined {
   const pathsOf = ({ path }: Limit, { requests }: Guarded): Paths =>
     path === undefined ? requests : (overlap({ path }, requests) ?? { path });
-  const shared = sharedPaths(guarded, open, pathsOf(limit, guarded));
+  // A longer route that takes all of a limit's own path leaves it nothing to count.
+  const rivals = guarded.rivals.filter(
+    ({ requests }) => !limit.path || !covers(requests, { path: limit.path }),
+  );
+  const shared = sharedPaths({ ...guarded, rivals }, open, pathsOf(limit, guarded));
   const counts = (other: Limit): boolean =>
     covers(toTask(open.requests, pathsOf(other, open)), shared as Paths) &&
     (other.methods === undefined || limit.methods?.every((one) => other.methods?.includes(one)) === true);

@@ -139,7 +139,8 @@ function problemOf(way: RoutedWay, guarded: readonly Protected[]): string | unde
   const [first] = found;
   if (first === undefined) return undefined;
   const through = proxy === undefined ? "" : ` through ${proxy}`;
-  const names = [...new Set([...(route.bypasses ?? []), ...found.map(({ name }) => name)])];
+  const named = (route.bypasses ?? []).filter((one) => guarded.some(({ name }) => name === one));
+  const names = [...new Set([...named, ...found.map(({ name }) => name)])];
   const fix = way.isFromFile
     ? "give this service 'routes' of its own"
     : `${remedy(way, first.lost)}, or if it is meant to be open, give it bypasses: ${JSON.stringify(names)}`;
@@ -191,7 +192,7 @@ export function rivalProblems({ routes, access }: Checked): string[] {
   if (first === undefined || access?.rival === undefined) return [];
   const { path, task, port } = access.rival;
   return [
-    `${path}: 'publishedPorts' and 'portCidrs' must not open port ${port} on a cluster with routes, got those of the task "${first.taskName}", ` +
-      `which no visitor would reach; remove them, or give "${task}" a route instead`,
+    `${path}: 'publishedPorts' and 'portCidrs' must not open port ${port} on a cluster with routes, because no visitor would reach those, ` +
+      `got the routes of the task "${first.taskName}"; give "${task}" a route in place of that port, or remove the routes of "${first.taskName}"`,
   ];
 }
