@@ -62,11 +62,11 @@ describeTerraform("Terraform's own plan", () => {
     expect([code, sentences(output)]).toEqual([
       0,
       [
-        '+ "all stacks: each route without cidrs of its own" = "open to sensitive networks"',
+        '+ "all stacks: default for routes without cidrs" = "open to sensitive networks"',
         `+ "all stacks: host port tcp 9000" = "open to 10.0.0.0/8, ${OFFICE}"`,
         '+ "all stacks: ports 80 and 443 of the routers" = "open to EVERYONE (0.0.0.0/0)"',
         '+ "web: published port tcp 25" = (known after apply)',
-        '+ "web: route */(hidden) to its port 80" = "open to sensitive networks"',
+        '+ "web: route */(hidden 3d) to its port 80" = "open to sensitive networks"',
       ],
     ]);
     expect(JSON.stringify(await folder().resources())).not.toContain("covert");
@@ -82,9 +82,9 @@ describeTerraform("Terraform's own plan", () => {
     const { output } = await folder().plan(...variables([OFFICE, "0.0.0.0/0"], "0.0.0.0/0"));
 
     expect(sentences(output)).toEqual([
-      '~ "all stacks: each route without cidrs of its own" = "open to sensitive networks" -> "open to EVERYONE (sensitive networks)"',
+      '~ "all stacks: default for routes without cidrs" = "open to sensitive networks" -> "open to EVERYONE (sensitive networks)"',
       `~ "all stacks: host port tcp 9000" = "open to 10.0.0.0/8, ${OFFICE}" -> "open to EVERYONE (0.0.0.0/0, ${OFFICE})"`,
-      '~ "web: route */(hidden) to its port 80" = "open to sensitive networks" -> "open to EVERYONE (sensitive networks)"',
+      '~ "web: route */(hidden 3d) to its port 80" = "open to sensitive networks" -> "open to EVERYONE (sensitive networks)"',
     ]);
   });
 
@@ -118,7 +118,7 @@ describeTerraform("the plan of the demo shop", () => {
       });
       const { output } = await project.stack("mesos").plan();
 
-      expect(output).toMatch(/each route without cidrs of its own" += "open to EVERYONE \(0.0.0.0\/0\)"/);
+      expect(output).toMatch(/default for routes without cidrs" += "open to EVERYONE \(0.0.0.0\/0\)"/);
     } finally {
       await project.close();
     }

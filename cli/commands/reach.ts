@@ -4,6 +4,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { skipSynthOption } from "../command-line/deploy-options";
 import { type Cluster, clustersOf, readStacks, stacksBeside, usesPolicies } from "../inspect/clusters";
 import * as analysis from "../inspect/reach";
+import { fullName } from "../../client/cluster/service-names";
 import { synthesizeFor, type SynthOptions } from "../../client/stacks/current-stacks";
 import { outputFolder, readStack, stackFolder, stackNames } from "../../client/stacks/stack-files";
 import { COMMAND, print } from "../../client/terminal/print";
@@ -19,17 +20,19 @@ On AWS, it first reads the security groups, routes and public addresses of the s
 define them, as with the routes of an existing subnet, it assumes that everything is open. It does not check which programs
 listen on the machines.
 
-On AWS and on your own hosts, it lists each way from outside to a task, from all stacks of the project, in a plan's words:
+On AWS and on your own hosts, it lists each way from outside to a task, in a plan's words:
   web: route shop.example.com/admin to its port 8000: open to EVERYONE (0.0.0.0/0), with a password
   db: published port tcp 5432: open to 203.0.113.0/24
 Networks in a Terraform variable appear by its name. Only a plan knows their values.
 
-If the stack's cluster has protected tasks, it then lists the rules that a deploy sends for them, from all stacks of the project:
+If the stack's cluster has protected tasks, it then lists the rules that a deploy sends for them:
   task web > task db: tcp 5432                a link
   network blog/back <> task blog-db: all      the tasks of a network reach each other on all ports
   task web > machines: tcp 80, 443            clusterAccess
   task cache: not protected                   or "only reports"; others need no link to it, except to hostPorts and the monitoring
 Routers, health checks, connect and run reach every task, and every task reaches DNS.
+
+Both lists cover all stacks of one environment: production, or the one in CDKTF_MESOS_ENVIRONMENT.
 
 With --tasks, --from or --to, it shows only tasks, writes no file, and needs no folder. --from and --to together answer
 whether a connection is allowed, why, and what to add. Without a port, you get an answer for each port of the task.
@@ -98,9 +101,15 @@ function reach(folder: string): void {
   if (halfOpen.length > 0) throw new Error(halfOpen.join("\n"));
 }
 
-function reachTasks(folder: string | undefined, { from, to }: ReachOptions): void {
+function reachTasks(folder: string | undefined, typed: ReachOptions): void {
   const all = clustersIn(folder).filter(({ members }) => members.length > 0);
   if (all.length === 0) throw new Error(`there are no tasks in ${folder ?? "the stacks of this project"}`);
+  const known = all.flatMap(({ members }) =>
+    members.map(({ name, task }) => ({ service: name, application: task?.application })),
+  );
+  const full = (name: string) =>
+    [analysis.OUTSIDE, analysis.MACHINES].includes(name) ? name : (fullName(name, known) ?? name);
+  const [from, to] = [typed.from && full(typed.from), typed.to && { ...typed.to, name: full(typed.to.name) }];
   // A task with that name comes first.
   const isOutside =
     from === analysis.OUTSIDE && !all.some(({ members }) => members.some(({ name }) => name === from));

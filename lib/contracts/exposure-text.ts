@@ -2,6 +2,7 @@
 import {
   type Guards,
   type Ingress,
+  type Requests,
   type SharedWay,
   UNKNOWN_NETWORKS,
   visitorsOf,
@@ -12,9 +13,6 @@ import { sha256 } from "./hash";
 /** Takes the place of a task's name for a `SharedWay`. */
 export const ALL_STACKS = "all stacks";
 
-/** Takes the place of a path in the state, because a path may be a secret. */
-export const HIDDEN_PATH = "/(hidden)";
-
 /** The words for the guard that a plan stresses when it goes. */
 export const PASSWORD = "a password";
 
@@ -22,8 +20,8 @@ export const PASSWORD = "a password";
 export const EVERYONE_PATTERN =
   "(?:^|[ ,])(?:[0-9]+[.][0-9.]+|(?:[0-9a-eA-E][0-9a-fA-F]*)?:[0-9a-fA-F:]*)/[0-7](?:,|$)";
 
-/** Number of networks that are named. A checksum stands for the others, so that their change shows too. */
-const MOST_NETWORKS = 8;
+/** Number of networks or routes that are named. A checksum stands for the others, so that their change shows too. */
+const MOST_NAMED = 8;
 
 const VIA: Readonly<Record<NonNullable<Ingress["via"]>, string>> = {
   "load balancer": " through a load balancer",
@@ -42,16 +40,27 @@ export function ownerOf(way: Way | SharedWay): string {
   return "task" in way ? way.task : ALL_STACKS;
 }
 
+/** Such as `shop.example.com/admin`. */
+export function requestsText({ host = "*", path }: Requests): string {
+  return host + path;
+}
+
+/** The same for the state, because a path may be a secret. The tag shows an edit, and its 8 bits are too few to find the path. */
+export function hiddenText(requests: Requests): string {
+  const { path, pathMatch = "" } = requests;
+  return requestsText({ ...requests, path: path && `/(hidden ${sha256(pathMatch + path).slice(0, 2)})` });
+}
+
 /** Such as `route shop.example.com/admin to its port 8000`, where "its" means the task. */
-export function wayText(way: Way | SharedWay): string {
+export function wayText(way: Way | SharedWay, nameOf = requestsText): string {
   if (!("task" in way)) {
     if (way.kind === "routers") return "ports 80 and 443 of the routers";
-    if (way.kind === "route") return "each route without cidrs of its own";
+    if (way.kind === "route") return "default for routes without cidrs";
     return way.port === undefined ? "each host port" : `host port tcp ${way.port}`;
   }
   const { kind, requests, protocol, port, taskPort, proxy } = way;
   const entry = requests
-    ? `route ${requests.host ?? "*"}${requests.path}`
+    ? `route ${nameOf(requests)}`
     : `${kind === "proxy" ? "port" : kind} ${protocol} ${port}`;
   if (proxy !== undefined) return `${entry} through the proxy ${proxy} to its port ${taskPort}`;
   return port === taskPort ? entry : `${entry} to its port ${taskPort}`;
@@ -84,12 +93,17 @@ export function visitorsText(
 /** Such as `EVERYONE (0.0.0.0/0, ::/0)`. The order of the list does not change it. */
 export function networksText(cidrs: readonly string[]): string {
   const all = [...new Set(cidrs)].sort((a, b) => +isEveryone(b) - +isEveryone(a) || (a < b ? -1 : 1));
-  const rest = all.splice(MOST_NETWORKS);
-  const more =
-    rest.length > 0 ? ` and ${rest.length} more with the checksum ${sha256(rest.join()).slice(0, 8)}` : "";
-  const list = all.join(", ") + more;
+  const list = shortList(all);
   if (all.some(isEveryone)) return `EVERYONE (${list})`;
   return cidrs.includes(UNKNOWN_NETWORKS) ? `${list} (maybe EVERYONE)` : list;
+}
+
+/** The first entries of a list, with a checksum of the others. */
+export function shortList(all: readonly string[]): string {
+  const rest = all.slice(MOST_NAMED);
+  const more =
+    rest.length > 0 ? ` and ${rest.length} more with the checksum ${sha256(rest.join()).slice(0, 8)}` : "";
+  return all.slice(0, MOST_NAMED).join(", ") + more;
 }
 
 function viaText({ via, name }: Ingress): string {

@@ -1,7 +1,9 @@
 /** Finds the ways from outside to a task that a plan opens, changes or closes. */
 import type { SharedWay, Way } from "../../../lib/contracts/exposure";
+import { remarksOn } from "../../../lib/contracts/exposure-remarks";
 import {
   ALL_STACKS,
+  hiddenText,
   networksText,
   ownerOf,
   PASSWORD,
@@ -11,6 +13,7 @@ import {
 import type { ClusterSummary } from "../../../lib/contracts/summary-format";
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, isSame, recordedSpecs, type Texts } from "./changes";
+import { gainsOf, hasLivePassword, liveRoutes, revealer } from "./live-routes";
 import { routingOf } from "./routes";
 import type { Routes } from "./settings";
 import type { Summary } from "./summary";
@@ -26,6 +29,9 @@ interface OpenWay {
   readonly visitors: string;
 }
 
+/** See `hasDefaultCidrs`. */
+const KEPT_CIDRS = "routes that other stacks deployed with those networks keep them until their next deploy";
+
 /** The entries of the record from `lib/mesos/workloads/exposure/exposure-record.ts`. Unknown ones are missing. */
 export function exposureIn(values: Values | undefined): Texts | undefined {
   return values && ((values.triggers_replace ?? {}) as Texts);
@@ -36,9 +42,11 @@ export function openWays(changes: readonly Change[], { name, ways, sharedWays }:
   const record = recordOf(changes, name);
   const after = exposureIn(record?.after);
   if (after === undefined) return [];
+  const remarks = remarksOn(ways, hiddenText);
   return [...ways, ...sharedWays].flatMap((way, index) => {
     const key = record?.metadata.exposes?.[index];
-    return key ? { way, key, visitors: after[key] ?? (visitorsText(way, laterNetworks) as string) } : [];
+    const later = () => `${visitorsText(way, laterNetworks)}${remarks.get(way as Way) ?? ""}`;
+    return key ? { way, key, visitors: after[key] ?? later() } : [];
   });
 }
 
@@ -71,23 +79,30 @@ function itemsOf(summary: ClusterSummary, changes: readonly Change[], tasks: Tas
     name === ALL_STACKS || tasks.teardownOf(name, cluster)?.before !== undefined;
   const left = new Map(Object.entries(before));
   const same = new Set(open.filter((one) => take(left, one.key, one.visitors) !== undefined));
+  const live = liveRoutes(summary, tasks);
+  const gains = gainsOf(live, summary.ways);
+  const reveal = revealer([...live, ...summary.ways].flatMap(({ requests }) => requests ?? []));
   const item = (name: string, action: Item["action"], detail: string): Item => ({
     name,
     cluster,
     action,
-    detail,
+    detail: reveal(detail),
     addresses: [],
   });
 
   const opened = open.flatMap((one) => {
-    const [name, edit] = [ownerOf(one.way), edits.get(one.way as Way)];
-    const detail = `${wayText(one.way)}: ${one.visitors}`;
-    if (same.has(one) || !isInState(name)) return edit ? item(name, edit, detail) : [];
+    const gain = gains.get(one.way as Way);
+    const [name, edit] = [ownerOf(one.way), edits.get(one.way as Way) ?? (gain && "change")];
+    const more = gain ? `, NOW ALSO for ${gain.map(({ text }) => text).join(", ")}` : "";
+    const detail = `${wayText(one.way)}: ${one.visitors}${more}`;
+    const guard = `with ${PASSWORD}`;
+    const loss = (had: boolean) => (had && !one.visitors.includes(guard) ? `, NO LONGER ${guard}` : "");
+    if (same.has(one) || !isInState(name))
+      return edit ? item(name, edit, detail + loss(hasLivePassword(one.way as Way, live))) : [];
     const old = take(left, one.key);
     if (old === undefined) return item(name, "add", detail);
-    const loss =
-      old.includes(PASSWORD) && !one.visitors.includes(PASSWORD) ? `, NO LONGER with ${PASSWORD}` : "";
-    return item(name, "change", `${detail}${loss}; was ${old}`);
+    const note = losesRouteCidrs(one, old, open, before) ? `; ${KEPT_CIDRS}` : "";
+    return item(name, "change", `${detail}${loss(old.includes(guard))}; was ${old}${note}`);
   });
   // A service that leaves the stack has a line of its own, and may keep running in another one.
   const staying = new Set([ALL_STACKS, ...summary.tasks.map(({ name }) => name)]);
@@ -98,11 +113,17 @@ function itemsOf(summary: ClusterSummary, changes: readonly Change[], tasks: Tas
   return [...opened, ...closed];
 }
 
+/** Whether `router.routeCidrs` goes. It was set if the routes had other visitors than the routers. */
+function losesRouteCidrs({ way }: OpenWay, old: string, open: readonly OpenWay[], before: Texts): boolean {
+  const routers = open.find((one) => one.way.kind === "routers");
+  return !("task" in way) && way.kind === "route" && !way.guards.cidrs && old !== before[routers?.key ?? ""];
+}
+
 function recordOf(changes: readonly Change[], cluster: string): Change | undefined {
   return changes.find((one) => one.cluster === cluster && one.metadata.exposes !== undefined);
 }
 
-/** Removes an entry with this key, and with these visitors if given, and returns its visitors. Ways with hidden paths differ only in a number, which is ignored. */
+/** Removes an entry with this key, and with these visitors if given, and returns its visitors. Hidden paths with the same tag differ only in a number, which is ignored. */
 function take(entries: Map<string, string | undefined>, key: string, visitors?: string): string | undefined {
   const stem = (text: string) => text.replace(/ #\d+$/, "");
   for (const [other, old] of entries)

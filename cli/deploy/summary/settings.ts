@@ -76,9 +76,10 @@ export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): S
   const { image, volumes = [], shellCommand, command, args, environment, secrets, ...second } = spec;
   const { secretsVersion, secretsHash, terraformSecretsHash, labels, uploads, follows, ...third } = second;
   const { served, aliases, healthCheck, restart, job, container = {}, ...others } = third;
-  const published = served && [
-    ...served.tcp.map((port) => `${port}/tcp`),
-    ...served.udp.map((port) => `${port}/udp`),
+  const uses = served && [
+    ...served.http.map((port) => `routing to its port ${port}`),
+    ...served.tcp.map((port) => `publishing of its port tcp ${port}`),
+    ...served.udp.map((port) => `publishing of its port udp ${port}`),
   ];
   return settings([
     ["image", "name", image],
@@ -110,8 +111,9 @@ export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): S
     ["secretsVersion", "hidden", secretsVersion, { hashes: [SECRET_VALUES, HIDDEN_TEXTS] }],
     [HIDDEN_TEXTS, "hidden", textsHash],
     [SECRET_VALUES, "hidden", [secretsHash, terraformSecretsHash].join("") || undefined],
-    ["routed ports", "number", served && [served.http, published].flat().join(" ")],
-    ["routed ports", "number", served?.drainSec, { part: "drainSec" }],
+    // Only a task with such ports has drainSec.
+    ...(uses ?? []).map((use): Entry => [use, "member", "", { hashes: ["drainSec"] }]),
+    ["drainSec", "number", served?.drainSec],
   ]);
 }
 

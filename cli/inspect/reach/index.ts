@@ -4,7 +4,7 @@ export { type Party, partiesOf } from "./parties";
 export { isEverywhere } from "./ranges";
 export { type Reach, reachability, reachText } from "./reachability";
 export { networksOf, rulesOf } from "./rules";
-export { accessText, taskLines, weaknessOf } from "./task-list";
+export { accessText, MACHINES, taskLines, weaknessOf } from "./task-list";
 export { answersOf, clustersWith, type Target } from "./task-question";
 export { trafficText } from "./traffic";
 export { answersFromOutside, OUTSIDE, wayLines } from "./ways";

@@ -12,10 +12,13 @@ import {
 } from "../../../../lib";
 import { testApp, testCluster } from "../../../support/stacks";
 import { itemsOf, planFrom, planOf, summaryOf, synthesized, textOf, valuesOf } from "./plans";
+import { TestMaster } from "./test-master";
 
 const [OFFICE, ALL] = ["192.0.2.0/24", "0.0.0.0/0"];
 const EVERYONE = "open to EVERYONE (0.0.0.0/0)";
 const SITE = "route a.example.com to its port 80";
+const ADMIN = { path: "/admin", password: "yes" };
+const PORT = { port: 8000, taskPort: 80, cidrs: [ALL] };
 const HOSTS = [{ host: "192.0.2.1" }];
 
 type Tasks = Record<string, Partial<MesosTaskProps>>;
@@ -83,7 +86,7 @@ test("a first deploy lists all ways, those of EVERYONE first", () => {
     `add db: published port tcp 15432 to its port 5432: ${EVERYONE}`,
     `add all stacks: ports 80 and 443 of the routers: ${EVERYONE}`,
     `add web: ${SITE}: open to ${OFFICE}`,
-    `add all stacks: each route without cidrs of its own: open to ${OFFICE}`,
+    `add all stacks: default for routes without cidrs: open to ${OFFICE}`,
   ]);
 });
 
@@ -112,14 +115,14 @@ test.each<[string, Program, Program, string[]]>([
     { tasks: web({}) },
     [
       `change web: ${SITE}: ${EVERYONE}; was open to ${OFFICE}`,
-      `change all stacks: each route without cidrs of its own: ${EVERYONE}; was open to ${OFFICE}`,
+      `change all stacks: default for routes without cidrs: ${EVERYONE}; was open to ${OFFICE}; routes that other stacks deployed with those networks keep them until their next deploy`,
     ],
   ],
   [
     "router.cidrs gets wider, which a private route does not follow",
     { router: { cidrs: [OFFICE] }, tasks: web({ cidrs: [OFFICE] }) },
     { tasks: web({ cidrs: [OFFICE] }) },
-    ["ports 80 and 443 of the routers", "each route without cidrs of its own"].map(
+    ["ports 80 and 443 of the routers", "default for routes without cidrs"].map(
       (way) => `change all stacks: ${way}: ${EVERYONE}; was open to ${OFFICE}`,
     ),
   ],
@@ -130,7 +133,7 @@ test.each<[string, Program, Program, string[]]>([
     [
       `web: ${SITE}`,
       "all stacks: ports 80 and 443 of the routers",
-      "all stacks: each route without cidrs of its own",
+      "all stacks: default for routes without cidrs",
     ].map((way) => `change ${way}: open to EVERYONE (0.0.0.0/0, ::/0); was ${EVERYONE}`),
   ],
   [
@@ -168,10 +171,30 @@ test.each<[string, Program, Program, string[]]>([
     [`add web: route a.example.com/new to its port 80: ${EVERYONE}`],
   ],
   [
+    "a port bypasses the guards of a route",
+    { tasks: web({ password: "yes", cidrs: [OFFICE] }) },
+    { tasks: { web: { routes: [route({ password: "yes", cidrs: [OFFICE] })], publishedPorts: [PORT] } } },
+    [
+      `add web: published port tcp 8000 to its port 80: ${EVERYONE}, without the password and networks of its route`,
+    ],
+  ],
+  [
+    "a guarded path goes, and only the state is known",
+    { tasks: web({}, ADMIN) },
+    { tasks: web({}) },
+    [
+      `change web: ${SITE}: ${EVERYONE}; was ${EVERYONE}, except a.example.com/(hidden 84) (has a password)`,
+      `remove web: route a.example.com/(hidden 84) to its port 80; was ${EVERYONE}, with a password`,
+    ],
+  ],
+  [
     "a path changes, which the state hides",
     { tasks: web({ path: "/a/b" }) },
     { tasks: web({ path: "/a" }) },
-    [],
+    [
+      `add web: route a.example.com/a to its port 80: ${EVERYONE}`,
+      `remove web: route a.example.com/(hidden 66) to its port 80; was ${EVERYONE}`,
+    ],
   ],
   [
     "networks change their order",
@@ -190,6 +213,77 @@ test.each<[string, Program, Program, string[]]>([
   expect(exposure(before, after)).toEqual(items);
 });
 
+describe("with the masters' declarations", () => {
+  const planned = async (before: Tasks, after: Tasks, isRecorded = false) => {
+    const master = await TestMaster.with(program({ tasks: before }));
+    for (const [name, { routes = [] }] of Object.entries(before))
+      master.serve(name, {
+        routes: routes.map(({ host, path = "", port, cidrs, password }) => ({
+          host,
+          path,
+          port,
+          cidrs,
+          login: password,
+        })),
+      });
+    const answers = await master.answers();
+    const declared = program({ tasks: after });
+    const record = [...valuesOf(declared, 0, {})].filter(
+      ([address]) => isRecorded && /Exposure/.test(address),
+    );
+    const state = new Map([...valuesOf(program({ tasks: before }), 0, {}), ...record]);
+    return { ...planFrom(state, declared, {}), answers };
+  };
+  const GAIN = "NOW ALSO for a.example.com/admin WITHOUT a password";
+  const WAS = `was ${EVERYONE}, except a.example.com/admin (has a password)`;
+  const CLOSED = `remove web: route a.example.com/admin to its port 80; was ${EVERYONE}, with a password`;
+
+  test("a shorter route takes over a guarded path, also after an interrupted deploy", async () => {
+    const items = async (isRecorded?: boolean) =>
+      itemsOf(await planned(web({}, ADMIN), web({}), isRecorded), "exposure");
+
+    expect(await items()).toEqual([`change web: ${SITE}: ${EVERYONE}, ${GAIN}; ${WAS}`, CLOSED]);
+    expect(await items(true)).toEqual([`change web: ${SITE}: ${EVERYONE}, ${GAIN}`]);
+  });
+
+  test("the loss of a password is named again after an interrupted deploy", async () => {
+    expect(itemsOf(await planned(web({ password: "yes" }), web({}), true), "exposure")).toEqual([
+      `change web: ${SITE}: ${EVERYONE}, NO LONGER with a password`,
+    ]);
+  });
+
+  test("a mistyped path is a new route, and leaves the old one unguarded", async () => {
+    expect(itemsOf(await planned(web({}, ADMIN), web({}, { ...ADMIN, path: "/admn" })), "exposure")).toEqual([
+      `change web: ${SITE}: ${EVERYONE}, except a.example.com/admn (has a password), ${GAIN}; ${WAS}`,
+      `add web: route a.example.com/admn to its port 80: ${EVERYONE}, with a password`,
+      CLOSED,
+    ]);
+  });
+
+  test("nothing opens if the next route has the guard too", async () => {
+    const plan = await planned(web({}, ADMIN, { ...ADMIN, path: "/admin/x" }), web({}, ADMIN));
+
+    expect(itemsOf(plan, "exposure")).toEqual([expect.stringMatching(/^remove web: route \S+admin.x /)]);
+  });
+
+  test.each(["*.example.com", undefined])("the host %s takes over that of a removed task", async (host) => {
+    const tool = { routes: [route({ cidrs: [OFFICE] })] };
+
+    expect(itemsOf(await planned({ ...web({ host }), tool }, web({ host })), "exposure")).toEqual([
+      `change web: route ${host ?? "*"} to its port 80: ${EVERYONE}, NOW ALSO for a.example.com WITHOUT its own networks; ` +
+        `was ${EVERYONE}, except a.example.com (has its own networks)`,
+    ]);
+  });
+
+  test("a restart for a published port names it", async () => {
+    const plan = await planned(web({}), { web: { routes: [route()], publishedPorts: [PORT] } });
+
+    expect(itemsOf(plan, "services")).toEqual([
+      expect.stringContaining("adds publishing of its port tcp 80"),
+    ]);
+  });
+});
+
 test("a long list of networks is cut, but each change of it shows", () => {
   const many = (last: number) => [
     ...Array.from({ length: 20 }, (_, index) => `10.0.${10 + index}.0/24`),
@@ -206,8 +300,8 @@ test("the state has no path", () => {
   const [, record] = [...state].find(([address]) => address.includes("Exposure")) ?? [];
 
   expect(record?.triggers_replace).toMatchObject({
-    "web: route a.example.com/(hidden) to its port 80": EVERYONE,
-    "web: route a.example.com/(hidden) to its port 80 #2": EVERYONE,
+    "web: route a.example.com/(hidden c3) to its port 80": EVERYONE,
+    "web: route a.example.com/(hidden bf) to its port 80": EVERYONE,
   });
   expect(JSON.stringify([...state])).not.toContain("hook-4711");
 });

@@ -194,6 +194,7 @@ describe("cdktf-mesos-tools reach", () => {
     ["--from web --to db:5432/udp", 1, "protocol: PortProtocol.UDP, inOtherStack: true"],
     ["--from outside --to proxy:8080", 0, "proxy: host port tcp 8080: open to"],
     ["--from outside --to db", 1, "db: no route, published port or host port leads to it"],
+    ["--from app --to store", 0, "task blog-app > task blog-store"],
     ["--to proxy", 0, "proxy: host port tcp 8080: open to"],
     ["--tasks", 0, "task bare: not protected"],
     ["--from web --to bare", 1, "web and bare are on different clusters"],

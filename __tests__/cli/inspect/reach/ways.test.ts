@@ -33,6 +33,7 @@ function ownHosts(): Cluster {
     routes: [
       { port: 80, cidrs: ["0.0.0.0/0"], rateLimits: [{ requests: 5, periodSec: 60, path: "/login" }] },
       { port: 81, path: "/admin" },
+      { port: 82, host: "v6.example.com", cidrs: ["2001:db8::/32"] },
     ],
     publishedPorts: [{ port: 2525, taskPort: 25, cidrs: [OFFICE] }],
   });
@@ -56,20 +57,27 @@ const cluster = ownHosts();
 it("lists the ways to own hosts from all stacks, with their guards", () => {
   expect(wayLines(cluster)).toEqual([
     "cluster demo: the ways from outside",
-    `all stacks: each route without cidrs of its own: open to ${OFFICE}`,
+    `all stacks: default for routes without cidrs: open to ${OFFICE}`,
     "all stacks: host port tcp 9000: open to var.nets",
     "all stacks: ports 80 and 443 of the routers: open to EVERYONE (0.0.0.0/0)",
     "hosts: SSH, ping, DHCP and, with several hosts, Weave: open to EVERYONE",
     "tool: host port tcp 9000: open to var.nets",
     "tool: host port tcp 9001: closed",
     `web: published port tcp 2525 to its port 25: open to ${OFFICE}`,
-    "web: route * to its port 80: open to EVERYONE (0.0.0.0/0), with a rate limit on some requests",
-    `web: route */admin to its port 81: open to ${OFFICE}`,
+    "web: route * to its port 80: open to EVERYONE (0.0.0.0/0), with a rate limit on some requests, except */admin (has its own networks), v6.example.com (has its own networks)",
+    `web: route */admin to its port 81: open to ${OFFICE}, except v6.example.com (has its own networks)`,
+    "web: route v6.example.com to its port 82: closed, because it admits only 2001:db8::/32, and router.cidrs has no IPv6 network",
   ]);
 });
 
 it("has no empty diagram in the page of own hosts", () => {
   expect(reachPage([], wayLines(cluster))).toMatch(/^```text\ncluster demo: /);
+});
+
+it("says where a published port leads, if the question names that port", () => {
+  expect(answersFromOutside(cluster, { name: "web", port: 2525, protocol: "tcp" })[0]?.lines[1]).toBe(
+    `  web: published port tcp 2525 to its port 25: open to ${OFFICE}; ask for it with --to web:25`,
+  );
 });
 
 it.each([

@@ -8,7 +8,7 @@ import {
   type Way,
 } from "../../../contracts/exposure";
 import { bitsOf, containedIn } from "../../../contracts/networks";
-import { covers, fromTask, overlap, type Paths, toTask } from "./paths";
+import { covers, fromTask, overlap, type Paths, toTask } from "../../../contracts/route-paths";
 
 /** Some requests with their guards: those of a route, or those of a rule of a proxy. */
 export interface Guarded {

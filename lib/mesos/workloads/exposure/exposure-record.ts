@@ -1,10 +1,11 @@
 /** Puts the table of exposure into the state, in words. So each plan, also Terraform's own, shows the ways that open, change and close. */
 import { Lazy } from "cdktf";
 import type { Construct } from "constructs";
-import type { SharedWay, Way } from "../../../contracts/exposure";
+import type { Way } from "../../../contracts/exposure";
+import { remarksOn } from "../../../contracts/exposure-remarks";
 import {
   EVERYONE_PATTERN,
-  HIDDEN_PATH,
+  hiddenText,
   networksText,
   ownerOf,
   visitorsText,
@@ -21,7 +22,7 @@ import type { Exposure } from "./exposure";
  * It waits for no task, because a deploy of some services would then need all of them.
  */
 export function recordExposure(launcher: Construct, exposure: Exposure): void {
-  const entries = () => entriesOf(launcher, [...exposure.ways, ...exposure.sharedWays]);
+  const entries = () => entriesOf(launcher, exposure);
   const record = new TerraformData(launcher, "Exposure", {});
   // With `input`, a plan would also list all of `output` as removed.
   record.addOverride(
@@ -32,21 +33,20 @@ export function recordExposure(launcher: Construct, exposure: Exposure): void {
 }
 
 /** An entry for each way. That of a closed way has an empty key. */
-function entriesOf(scope: Construct, ways: readonly (Way | SharedWay)[]): [key: string, value: string][] {
+function entriesOf(scope: Construct, { ways, sharedWays }: Exposure): [key: string, value: string][] {
   const counts = new Map<string, number>();
-  return ways.map((way) => {
+  const remarks = remarksOn(ways, hiddenText);
+  return [...ways, ...sharedWays].map((way) => {
     const visitors = visitorsText(way, (cidrs) => networksValue(scope, cidrs));
     if (visitors === undefined) return ["", ""];
-    const key = `${ownerOf(way)}: ${wayText(withoutPath(way))}`;
+    const key = `${ownerOf(way)}: ${wayText(way, hiddenText)}`;
     const count = (counts.get(key) ?? 0) + 1;
     counts.set(key, count);
-    return [terraformLiteral(count === 1 ? key : `${key} #${count}`), visitors];
+    return [
+      terraformLiteral(count === 1 ? key : `${key} #${count}`),
+      visitors + (remarks.get(way as Way) ?? ""),
+    ];
   });
-}
-
-function withoutPath(way: Way | SharedWay): Way | SharedWay {
-  if (!("requests" in way) || !way.requests?.path) return way;
-  return { ...way, requests: { ...way.requests, path: HIDDEN_PATH } };
 }
 
 /** The same as `networksText`, but Terraform makes the words if only it knows the networks. They name EVERYONE even if those are sensitive. */

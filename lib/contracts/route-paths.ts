@@ -1,5 +1,5 @@
 /** Sets of paths, as a route takes them and as its task gets them. */
-import type { Requests } from "../../../contracts/exposure";
+import type { Requests } from "./exposure";
 
 /** A path, and how it is compared. */
 export type Paths = Pick<Requests, "path" | "pathMatch">;
