@@ -143,6 +143,29 @@ describe("a mounted folder that is served", () => {
     expect(uploaded.filter((path) => !path.startsWith("conf/"))).toEqual(["index.html"]);
   });
 
+  it.each(["", ":ro"])(
+    "has no .envrc, and no .env with a password that Compose does not read (%s)",
+    (mode) => {
+      const files = { "site/page": "hello", "site/.envrc": "export A=canary", "site/a/.env": ENV[".env"] };
+      const { uploaded, archiveOf } = sent(
+        `services: { web: { image: nginx, volumes: ["./site:${HTML}${mode}"] } }`,
+        files,
+      );
+
+      expect(mode ? archiveOf("web").match(/hello|canary/g) : uploaded).toEqual([
+        mode ? "hello" : "site/page",
+      ]);
+    },
+  );
+
+  it("leaves such a .env to the service that runs the code", () => {
+    const volumes = `volumes: ["./site:${HTML}"]`;
+    const yaml = `services: { web: { image: nginx, ${volumes} }, php: { image: "php:fpm", ${volumes} } }`;
+    const { uploaded, filesOf } = sent(yaml, { "site/page": "1", "site/a/.env": ENV[".env"] });
+
+    expect([uploaded, filesOf("php"), filesOf("web")]).toEqual([["site/page"], [`${HTML}/a/.env`], []]);
+  });
+
   it("has none in staging, and the earlier copies go, also those that this computer lacks", () => {
     const options = { environment: "staging" };
     const files = { "index.html": "hello", ...ofStaging(SECRETS) };
@@ -294,7 +317,7 @@ services:
 });
 
 describe("a variant of .env that nothing names", () => {
-  const PRODUCTIONS = [".env.bak", ".env.local", ".env.prod", ".env.production.local"];
+  const PRODUCTIONS = [".env.bak", ".env.local", ".env.prod", ".env.production.local", ".envrc"];
   const FILES = {
     ...Object.fromEntries(
       [...PRODUCTIONS, ".env.staging.local", ".env.test"].map((one) => [one, ENV[".env"]]),
@@ -383,6 +406,21 @@ describe("a build", () => {
     ]);
   });
 
+  it.each([
+    [`FROM nginx\nCOPY . ${HTML}\nRUN npm run build`, "export A=canary", "production", []],
+    ["FROM a\nCOPY . /app", "use nix\nexport DB_PASSWORD=canary", "production", []],
+    ["FROM a\nCOPY . /app", "export DB_PASSWORD=canary", "staging", []],
+    ["FROM a\nCOPY . /app", "dotenv\nexport PORT=80", "staging", [".envrc"]],
+  ])("of %j with the .envrc %j gets in %s %j", (Dockerfile, text, environment, kept) => {
+    const { built } = sent(
+      "services: { web: { build: . } }",
+      { Dockerfile, ".envrc": text },
+      { environment },
+    );
+
+    expect(built).toEqual([...kept, "Dockerfile"]);
+  });
+
   it("gets a file that its Dockerfile or .dockerignore names", () => {
     expect(built("FROM a\nCOPY prod.env /app/", { ".dockerignore": ".env\n!keys/db" })).toEqual([
       "Dockerfile",
@@ -465,6 +503,40 @@ describe("a shell that has exported another environment's file", () => {
     );
   });
 
+  it.each([
+    "export URL=canary-1",
+    "use nix\nif true; then\n  export A=1 URL='canary-1'; fi # it's production",
+    'N=1\nexport URL="canary-${N}"',
+    "export URL=${URL:-canary-1}",
+  ])("is found in the .envrc %j", (text) => {
+    const files = { ".envrc": text, ".env.staging": "URL=canary-2" };
+
+    expect(deploy("staging", { URL: "canary-1" }, USED, files)).toThrow(
+      /^(?!.*canary).*the value of URL from \.envrc, which is production's/s,
+    );
+    expect(deploy("production", { URL: "canary-1" }, USED, files)).not.toThrow();
+    expect(deploy("staging", { URL: "from-ci" }, USED, files)).not.toThrow();
+  });
+
+  it("is found in an .envrc further up, but not above the repository", () => {
+    const above = (git: string) => () => {
+      const files = { "a/b/.env.staging": "URL=own", ".envrc": "export URL=other", [`${git}/HEAD`]: "" };
+      const before: Declare = (stack, cluster, folder) =>
+        new ComposeApplication(stack, "Inner", { cluster, files: [join(folder, "a/b")] });
+      const options = { environment: "staging", shell: { URL: "other" }, before };
+      declare("services: { db: { image: a } }", { ...files, "a/b/compose.yaml": USED }, options);
+    };
+
+    expect(above(".git")).toThrow("the value of URL from .envrc");
+    expect(above("a/.git")).not.toThrow();
+  });
+
+  it("is found although .envrc has staging's value too", () => {
+    const files = { ...FILES, ".envrc": "export URL=canary-2" };
+
+    expect(deploy("production", { URL: "canary-2" }, USED, files)).toThrow("from .env.staging");
+  });
+
   it("is found in the secret of a build", () => {
     const before: Declare = (stack, cluster, folder) => {
       const buildSecrets = { a: BuildSecret.fromEnvironmentVariable("URL") };
@@ -484,6 +556,8 @@ describe("a shell that has exported another environment's file", () => {
   it.each<[string, string, string, Files, string?]>([
     ["its own file is exported", "staging", "canary-2", FILES],
     ["a value of no file overrides its own", "staging", "new", FILES],
+    ["an .envrc has a harmless value", "staging", "1", { ".envrc": "dotenv\nuse nix\nexport URL=1" }],
+    ["an .envrc has its own value", "staging", "canary-2", { ...FILES, ".envrc": "export URL=canary-2" }],
     ["CI has its secrets only in variables", "staging", "canary-2", {}],
     [
       "both files have the value",

@@ -1,11 +1,12 @@
 /** The one list of the files from which a program reads secrets. Builds, uploads and `files` ask it what they must leave out. */
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import type { IConstruct } from "constructs";
 import { attempt } from "../contracts/attempt";
 import { groupOf, PRODUCTION } from "../contracts/environment-format";
 import { PropertyError } from "../errors";
 import { type Environments, environmentsOf, hasWord } from "./environments";
+import { assigns, envrcFilesAbove, isEnvrc } from "./envrc";
 import { isWithin, statsOf } from "./file-kind";
 import { hasPassword, hasPasswordLine, isPassword } from "./passwords";
 import { atSynth } from "./synth-output";
@@ -27,8 +28,8 @@ export interface SecretSource {
 
 const DOTENV = /^\.env(?:$|[.~_-])(?!example|sample|dist|template)/;
 
-/** The names of copies of production's `.env`, and of the files that frameworks lay over it. */
-const OF_PRODUCTION = /^\.env(?:~$|[._-](?:local|bak|backup|old|orig|save|prod|production)(?![a-z]))/;
+/** The names of copies of production's `.env`, of the files that frameworks lay over it, and of direnv's. */
+const OF_PRODUCTION = /^\.env(?:rc|~$|[._-](?:local|bak|backup|old|orig|save|prod|production)(?![a-z]))/;
 
 /** Whether a file has a name like `.env` or `.env.local`, under which applications and build tools read it themselves. */
 export function isDotenv(path: string): boolean {
@@ -80,11 +81,11 @@ export class SecretSources {
       for (const file of [`${base}.${group}`, start + end.replace(word, group)]) this.set(file, kind, group);
   }
 
-  /** The entry for an absolute path. A file such as `.env.local` or `.env.bak` counts like the `.env` beside it. */
+  /** The entry for an absolute path. A file such as `.env.local` or `.env.bak` counts like the `.env` beside it, and an `.envrc` anywhere. */
   public find(path: string): SecretSource | undefined {
     const listed = (one: string) =>
       this.names.has(basename(one)) ? (this.files.get(one) ?? this.files.get(inRealFolder(one))) : undefined;
-    const isSibling = isDotenv(path) && listed(join(dirname(path), ".env")) !== undefined;
+    const isSibling = isEnvrc(path) || (isDotenv(path) && listed(join(dirname(path), ".env")) !== undefined);
     return listed(path) ?? (isSibling && statsOf(path)?.isFile() ? this.sibling(path) : undefined);
   }
 
@@ -135,7 +136,7 @@ export class SecretSources {
       return written === undefined ? [] : { file: basename(file), group, isSame: written === value };
     });
     const own = found.filter(({ group }) => group === this.own);
-    const other = found.find(({ isSame }) => isSame);
+    const other = found.find(({ isSame }) => isSame) ?? this.foreignEnvrc(name, value);
     if (other === undefined || own.some(({ isSame }) => isSame)) return undefined;
     // Production's CI may have no file at all, and share a setting with a file of staging that is in Git.
     const isSecret = isPassword(name, value) || hasPassword(value) || value.includes("://");
@@ -145,6 +146,22 @@ export class SecretSources {
       `your shell has the value of ${name} from ${other.file}, which is ${other.group}'s, and ${chosen} would get it; ` +
       `run "unset ${name}", or a shell that does not export that file. If ${chosen} needs the same value, set it in ${file}`
     );
+  }
+
+  /** Another environment's script that sets this value. One of the chosen environment proves nothing, since it may be outdated. */
+  private foreignEnvrc(name: string, value: string): { file: string; group: string } | undefined {
+    const folders = [...this.files].flatMap(([file, { kinds }]) =>
+      kinds.has("variables") ? dirname(file) : [],
+    );
+    const script = [...new Set([resolve(), ...folders])]
+      .flatMap(envrcFilesAbove)
+      .map((path) => ({ path, group: this.groupInName(path) ?? PRODUCTION }))
+      .find(({ path, group }) => group !== this.own && assigns(path, name, value));
+    return script && { file: basename(script.path), group: script.group };
+  }
+
+  private groupInName(path: string): string | undefined {
+    return this.groups.find((group) => group !== PRODUCTION && hasWord(basename(path), group));
   }
 
   private get environments(): Environments | undefined {
@@ -162,9 +179,7 @@ export class SecretSources {
 
   /** Only its name shows whose it is. One without a password, or one like `.env.test`, may go to every environment. */
   private sibling(path: string): SecretSource {
-    const name = basename(path);
-    const named = this.groups.find((group) => group !== PRODUCTION && hasWord(name, group));
-    const group = named ?? (OF_PRODUCTION.test(name) ? PRODUCTION : undefined);
+    const group = this.groupInName(path) ?? (OF_PRODUCTION.test(basename(path)) ? PRODUCTION : undefined);
     const isSecret = group !== undefined && hasPasswordLine(attempt(() => readFileSync(path, "utf8")) ?? "");
     return { group: isSecret ? group : undefined, kinds: new Set() };
   }

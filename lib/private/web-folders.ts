@@ -112,6 +112,11 @@ export class WebFolders {
     ];
   }
 
+  /** The paths of this computer that are at or below its roots. */
+  public get sources(): string[] {
+    return this.roots.flatMap((root) => this.sourcesOf(root));
+  }
+
   /** The path in the container at which a file of this computer is served, if there is any. */
   public servedPath(file: string): string | undefined {
     return this.container.placements

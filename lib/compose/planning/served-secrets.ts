@@ -1,12 +1,12 @@
 /** Keeps the files of `SecretSources` out of the mounted folders that a web server hands out. */
-import { readFileSync } from "node:fs";
-import { join, posix, relative } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join, posix, relative } from "node:path";
 import { attempt } from "../../contracts/attempt";
 import { builtContainer } from "../../mesos/workloads/images/copied-files";
 import type { UploadSecrets } from "../../mesos/workloads/volumes/uploads/volume-upload";
 import { isWithin, statsOf } from "../../private/file-kind";
 import { hasPasswordLine } from "../../private/passwords";
-import type { SecretSources } from "../../private/secret-sources";
+import { isDotenv, type SecretSources } from "../../private/secret-sources";
 import { type Container, WebFolders, withSettings } from "../../private/web-folders";
 import type { Project } from "../reading/model";
 import type { ServiceBind } from "./bind-mounts";
@@ -34,7 +34,9 @@ export class ServedSecrets {
       const mounted = this.folders.filter((bind) => lenders.includes(bind.service.name));
       if (mounted.length === 0) continue;
       const container = containerOf(service, builderOf(service), mounted);
-      this.servers.set(service, new WebFolders(withSettings(container, webSettingsOf(service, project))));
+      const web = new WebFolders(withSettings(container, webSettingsOf(service, project)));
+      this.servers.set(service, web);
+      for (const file of servedDotenvs(web)) if (!sources.find(file)) sources.addShared(file, "secret");
     }
   }
 
@@ -110,6 +112,16 @@ export class ServedSecrets {
   private isNeeded(file: string): boolean {
     return [...this.servers.values()].some((web) => web.reads(web.servedPath(file) ?? ""));
   }
+}
+
+/** The served files like `.env` that have a password, whether or not Compose reads them. */
+function servedDotenvs(web: WebFolders): string[] {
+  const exclude = (path: string) => ["node_modules", "vendor"].includes(basename(path));
+  return web.sources
+    .flatMap((cwd) =>
+      (attempt(() => globSync("**/.env*", { cwd, exclude })) ?? []).map((one) => join(cwd, one)),
+    )
+    .filter((file) => isDotenv(file) && web.servedPath(file) !== undefined && hasSecret(file));
 }
 
 function hasSecret(file: string): boolean {

@@ -7,6 +7,7 @@ import { PRODUCTION } from "../../../contracts/environment-format";
 import { decodeText } from "../../../contracts/text-file";
 import { PropertyError } from "../../../errors";
 import { environmentAround } from "../../../private/environments";
+import { isEnvrc } from "../../../private/envrc";
 import { assignedValues, hasPasswordLine } from "../../../private/passwords";
 import { isDotenv, refuseLateSecrets, SecretSources } from "../../../private/secret-sources";
 import { type ContainerSettings, WebFolders, withSettings } from "../../../private/web-folders";
@@ -84,6 +85,7 @@ class ContextSecrets {
     if (source === undefined || this.isNamed(path)) return false;
     const served = this.servedPath(file);
     if (source.kinds.has("definition")) return served !== undefined;
+    if (isEnvrc(path) && source.group === undefined && served === undefined) return false;
     const mayBeRead =
       served === undefined ||
       this.servers.some((one) => one.reads(served)) ||
@@ -105,7 +107,7 @@ class ContextSecrets {
     const environment = environmentAround(this.scope);
     if (environment !== undefined && this.sources.isOfOther(file))
       throw this.refusal(path, "must not have production's", ` in the environment ${environment}`);
-    if (isDotenv(path) && !hasPasswordLine(text())) return;
+    if ((isDotenv(path) || isEnvrc(path)) && !hasPasswordLine(text())) return;
     const served = this.servedPath(file);
     if (served !== undefined)
       throw this.refusal(
