@@ -3,6 +3,7 @@ import { Testing } from "cdktf";
 import {
   ComposeApplication,
   type ComposeApplicationProps,
+  Environment,
   HostCluster,
   MesosTask,
   NetworkLoadBalancer,
@@ -84,6 +85,32 @@ describe("portCidrs", () => {
 
     expect(messages).toContain("port 22 stays closed, because the machines use it (SSH)");
     expect(messages).toContain("each of 7099-7199/udp stays closed");
+  });
+
+  it("leaves the ports closed in an environment that shares its cluster", () => {
+    process.env.CDKTF_MESOS_ENVIRONMENT = "staging";
+    try {
+      const production = testStack();
+      const hosts = [{ host: "192.0.2.1" }];
+      const machines = new HostCluster(production, "Cluster", {
+        clusterName: "home",
+        masters: hosts,
+        agents: hosts,
+        ssh: { privateKeyFile: "~/.ssh/home" },
+        router: { cidrs: MINE },
+      });
+      const environment = new Environment(production, "Environment", { names: ["staging"] });
+      const cluster = environment.use(machines);
+      const files = [project('image: a, ports: ["81:80"]')];
+      new ComposeApplication(environment.stack, "App", { cluster, files, portCidrs: MINE });
+
+      expect(Launcher.of(cluster).specs.map((spec) => forwardings(spec))).toEqual([[]]);
+      expect(warningsOf(environment.stack).join()).toContain(
+        "port 81 stays closed, because staging shares its cluster",
+      );
+    } finally {
+      delete process.env.CDKTF_MESOS_ENVIRONMENT;
+    }
   });
 
   it("needs a router in its own stack", () => {

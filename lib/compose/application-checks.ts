@@ -2,6 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
 import { validateNetworks, validateRouteNetworks } from "../network/cidr-checks";
+import { guestOn } from "../private/environments";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
@@ -120,7 +121,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
 function validatePortCidrs(scope: Construct, { cluster, portCidrs }: ComposeApplicationProps): void {
   validateNetworks(scope, "portCidrs", portCidrs);
   const { routers } = Launcher.of(cluster);
-  if (!portCidrs?.length || routers?.options !== undefined) return;
+  if (!portCidrs?.length || routers?.options !== undefined || guestOn(cluster) !== undefined) return;
   throw new ValidationError(
     scope,
     routers === undefined

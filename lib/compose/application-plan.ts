@@ -30,6 +30,7 @@ import { type Finding, Findings } from "./reading/findings";
 import { find, membersOf, type Path } from "./reading/tree";
 import type { VariableUse } from "./reading/used-variables";
 import { type OutlinedService, outlineOf } from "./service-outline";
+import { guestOn } from "../private/environments";
 import { statsOf } from "../private/file-kind";
 import { SecretSources } from "../private/secret-sources";
 
@@ -153,7 +154,7 @@ function planWithPorts(
   { cluster, portCidrs: cidrs = [], routeCidrs }: ComposeApplicationProps,
 ): ServiceWithPorts[] {
   const { routers, exposure } = Launcher.of(cluster);
-  const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers };
+  const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers, guest: guestOn(cluster) };
   const planned = withinNetworks(
     planServices(read, settings, found),
     routeCidrs,

@@ -18,6 +18,8 @@ export interface PortContext {
   readonly whyServed: (planned: PlannedService, port: number) => string | undefined;
   readonly isOnAws: boolean;
   readonly routers?: Routers;
+  /** The application's environment, if that shares its cluster with production. */
+  readonly guest?: string;
 }
 
 /** Why a port stays closed. */
@@ -56,6 +58,11 @@ export function closureOf(planned: PlannedService, port: Port, context: PortCont
   if (taken !== undefined) return taken;
   const served = protocol === "tcp" ? context.whyServed(planned, target) : undefined;
   if (served !== undefined) return { reason: served, isServed: true };
+  if (context.guest !== undefined)
+    return {
+      reason: `${context.guest} shares its cluster, whose ports are production's`,
+      fix: "reach it by a route, or with the command connect",
+    };
   if (!context.cidrs.includes(EVERYONE) || !isTool(planned.service, port)) return undefined;
   return {
     reason: "it is for administrators, and portCidrs admits everyone",
