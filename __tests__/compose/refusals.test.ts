@@ -39,6 +39,23 @@ it("reports all refusals together, each with its line and a fix", () => {
   );
 });
 
+it.each<[object, string]>([
+  [{ routes: [{ port: 80, bypasses: "x" }] }, "routes"],
+  [{ routes: [{ port: 80, password: "literal" }] }, "routes"],
+  [{ routes: [{ port: 80, protocol: "grpc" }] }, "routes"],
+  [{ publishedPorts: [{ port: 81, cidrs: ["::/0"] }] }, "publishedPorts"],
+])("the mistake %j is reported as one of the program", (options, property) => {
+  expect(() => declare(web(""), {}, { services: { web: options } })).toThrow(
+    new RegExp(`^(?![^]*(?:compose.yaml|Compose file|Change the file))[^]*'services\\.web\\.${property}`),
+  );
+});
+
+it("mistakes of the file and of the program are reported together", () => {
+  expect(() => declare(web("privileged: true"), {}, { services: { web: { user: "a b" } } })).toThrow(
+    /compose.yaml:4: web: privileged.*\nChange the file.*\n'services\.web\.user' must/,
+  );
+});
+
 it("nothing is refused of a service that is skipped, or of a key that is off", () => {
   const file = web(
     "privileged: false\ndevices: []",

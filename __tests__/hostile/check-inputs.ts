@@ -81,7 +81,8 @@ function attempt(
     const { message } = error as Error;
     // what only the whole tells is told at synth, by cdktf
     if (!message.startsWith("Validation failed")) expect(error).toBeInstanceOf(kind);
-    expect(message).toContain(`'${property}`);
+    // an application names the option of a service with its path
+    expect(message.replace(`'services.web7.${property}`, `'${property}`)).toContain(`'${property}`);
     if (told !== undefined) expect(message).toContain(told);
     return undefined;
   }

@@ -14,7 +14,7 @@ import { DataRecord } from "../mesos/workloads/image-volumes/data-record";
 import { keepVariables } from "./live-rules/kept-variables";
 import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
-import { findingLines, type Level } from "./reading/findings";
+import { findingLines, type Level, printable } from "./reading/findings";
 import { OutlineComment } from "./service-outline";
 import { byProminence, firstUrl } from "../mesos/workloads/deployment/urls";
 import { keepApplicationName, keepPath } from "../private/rename-guard";
@@ -140,18 +140,18 @@ function hideValues(scope: Construct, plan: ApplicationPlan): void {
 function report(scope: Construct, plan: ApplicationPlan): void {
   const lines = (...levels: Level[]) =>
     findingLines(
-      plan.findings().filter(({ level }) => levels.includes(level)),
+      plan.findings().filter(({ level, topic }) => levels.includes(level) && topic !== "option"),
       plan.folder,
     );
   const listed = (some: readonly string[]) => some.map((line) => `\n  ${line}`).join("");
   const [refused, warnings, idle] = [lines("refused"), lines("warning"), lines("no effect")];
-  if (refused.length > 0) {
-    throw new ValidationError(
-      scope,
+  const problems = plan.findings().flatMap(({ topic, text }) => (topic === "option" ? printable(text) : []));
+  if (refused.length > 0)
+    problems.unshift(
       `the Compose file cannot run here, for ${plural(refused.length, "reason")}:${listed(refused)}\n` +
         "Change the file, or give the service 'skip', 'ignoreKeys' or 'mounts' in 'services'",
     );
-  }
+  if (problems.length > 0) throw new ValidationError(scope, [...new Set(problems)].join("\n"));
   for (const warning of warnings) Annotations.of(scope).addWarning(warning);
   if (idle.length > 0)
     Annotations.of(scope).addInfo(`these keys have no effect here; 'ignoreKeys' hides them:${listed(idle)}`);

@@ -17,7 +17,7 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 import { volumeOf } from "./default-volume";
 import { startedBefore } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
-import type { ComposeService, Properties } from "./planning/service";
+import { type ComposeService, defined, type Properties } from "./planning/service";
 import { ownProxyIn } from "./ports/served-ports";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
@@ -52,6 +52,9 @@ const ORIGINS: Readonly<Record<string, readonly string[]>> = {
   memoryMiB: ["mem_reservation", "deploy"],
   memoryLimitMiB: ["mem_limit", "deploy"],
 };
+
+/** The properties in which a service's options add to the file's values, instead of replacing them. */
+const MERGED = ["environment", "secrets", "files", "volumes"];
 
 /** Stands in for an image that is refused, so that the rest of its service is still checked. */
 const NO_IMAGE = "refused";
@@ -172,9 +175,17 @@ function attempt<Result>(service: ComposeService, step: () => Result, checked = 
     const key = [...(ORIGINS[property] ?? []), property].find((one) => find(service.tree, one) !== undefined);
     const path = key === undefined || property in service.options ? [] : [key];
     const isOfContext = path[0] === "build" && error instanceof PropertyError && error.property === "image";
-    service.refuse(path, isOfContext ? `its context ${error.rule}` : error.text);
+    if (property in defined(service.options) && (key === undefined || !MERGED.includes(property)))
+      service.report("refused", [], inOptions(service, property, error.text), "option");
+    else service.refuse(path, isOfContext ? `its context ${error.rule}` : error.text);
     return undefined;
   }
+}
+
+/** A task's error, with the path that its property has in the application. */
+function inOptions({ name }: ComposeService, property: string, text: string): string {
+  const prefix = `'services.${name}.`;
+  return text.startsWith("'") ? prefix + text.slice(1) : `${prefix}${property}': ${text}`;
 }
 
 /**

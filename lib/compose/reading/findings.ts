@@ -19,8 +19,9 @@ export type Level = "refused" | "warning" | "decided" | "no effect";
  * - `mount`: a bind is refused. With `upload`, the user may upload it instead, and with `consent` only its size is in the way.
  * - `routes`: the service's own `routes` would lift it, and with `all routes` those of all services behind the proxy.
  * - `challenge`: a certificate authority cannot reach the proxy.
+ * - `option`: the mistake is in the service's options in the program, and the text names the property.
  */
-export type Topic = "mount" | "upload" | "consent" | "routes" | "all routes" | "challenge";
+export type Topic = "mount" | "upload" | "consent" | "routes" | "all routes" | "challenge" | "option";
 
 /** Something that a user must know about a part of a Compose file. */
 export interface Finding {
