@@ -41,7 +41,7 @@ export const destination: Parser<Destination> = parser(
 
 /** Returns a CIDR, also for an address. */
 export const network: Parser<string> = parser(
-  "an IPv4 address or network, like 198.51.100.4 or 192.168.1.0/24",
+  "an IPv4 address or network, like 198.51.100.4 or 192.168.1.0/24. To admit visitors over IPv6, add their network to router.cidrs in main.ts afterwards",
   (text) => [text, `${text}/32`].find(parseNetwork),
 );
 

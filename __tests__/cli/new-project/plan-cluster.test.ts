@@ -274,6 +274,7 @@ it.each([
   [[...HOST, "--key", "~/.ssh"], "must be a private key"],
   [["--key", "~/${key}"], "the key's path must have no"],
   [["--address", "192.0.2.1/24"], "IPv4 address or network"],
+  [["--address", "2001:db8::1"], "add their network to router.cidrs"],
 ])("new refuses %j", async (args, message) => {
   await expect(planFor(args, BLOG)).rejects.toThrow(message);
 });
