@@ -1,5 +1,7 @@
 import * as path from "node:path";
 import { readStateFile, resourceIds } from "../../client/stacks/backend";
+import { PRODUCTION } from "../../lib/contracts/environment-format";
+import { environmentsIn } from "../../client/stacks/environments";
 import { hasFiles, knownStacks } from "../../client/stacks/known-stacks";
 import { readManifest } from "../../client/stacks/manifest";
 import { stackFolder } from "../../client/stacks/stack-files";
@@ -24,6 +26,18 @@ export function stacksToDestroy(project: string, first: readonly string[]): read
     .filter((name) => !idsOf(name).some((id) => taken.has(id)));
   const deployed = [...declared, ...removed].filter((name) => idsOf(name).length > 0);
   return [...new Set([...first.filter((name) => [...declared, ...deployed].includes(name)), ...deployed])];
+}
+
+/** Splits stacks into the commands that destroy them. Each works on one environment, and production comes last. */
+export function destroyRuns(
+  project: string,
+  stacks: readonly string[],
+): { stacks: readonly string[]; needsSynth: boolean }[] {
+  const environmentOf = (name: string) => environmentsIn(stackFolder(project, name))?.chosen ?? PRODUCTION;
+  const { [PRODUCTION]: own, ...others } = Object.groupBy(stacks, environmentOf);
+  const runs = [...Object.values(others), own].filter((one) => one !== undefined);
+  const needsSynth = new Set([...stacks, ...(declaredStacks(project) ?? [])].map(environmentOf)).size > 1;
+  return runs.map((one) => ({ stacks: one, needsSynth }));
 }
 
 /** The stacks of the last synth; undefined if it has failed. */

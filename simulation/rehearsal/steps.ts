@@ -6,7 +6,7 @@ import {
   runNarrated,
   SKIP_SYNTH,
 } from "../project/narrated-run";
-import { stacksToDestroy } from "../project/stacks-to-destroy";
+import { destroyRuns, stacksToDestroy } from "../project/stacks-to-destroy";
 import type { Interrupt } from "../../client/terminal/interrupt";
 import { textTable } from "../../client/terminal/text";
 import { howToReach } from "./keep-instructions";
@@ -104,7 +104,7 @@ export class Play {
   }
 
   private async deploy(): Promise<boolean> {
-    const run = await this.change("deploy");
+    const run = await this.change("deploy", this.options.stacks);
     if (run.code !== 0) {
       printFailure(run, this.options.print);
       return false;
@@ -138,7 +138,7 @@ export class Play {
     this.options.print(`The fault ${fault.name}: ${fault.description}. The deployment must ${must}.`);
     account.plan(fault.tasks ?? {});
     account.hang(fault.hang === true);
-    const run = await this.change("deploy", fault);
+    const run = await this.change("deploy", this.options.stacks, [], fault);
     const asExpected = await this.judge(fault, run);
     await this.look();
     this.options.print(`running tasks: ${this.services.filter(isRunning).length}`);
@@ -192,14 +192,23 @@ export class Play {
 
   private async destroy(): Promise<boolean> {
     const { print } = this.options;
-    const run = await this.change("destroy");
-    if (run.code !== 0) printFailure(run, print);
+    const { project } = this.project;
+    let hasFailed = false;
+    for (const { stacks, needsSynth } of destroyRuns(
+      project,
+      stacksToDestroy(project, this.options.stacks),
+    )) {
+      // what was deployed is what must go; in Python, another synth takes half a minute
+      const run = await this.change("destroy", stacks, needsSynth ? [] : [SKIP_SYNTH]);
+      if (run.code !== 0) printFailure(run, print);
+      hasFailed ||= run.code !== 0;
+    }
     this.stillInState = this.allStacks().flatMap((stack) =>
       this.project.state(stack).resources.map(({ type, name }) => `${type}.${name}`),
     );
     const isEmpty = this.stillInState.length === 0;
     print(isEmpty ? "every state is empty" : `still in a state: ${this.stillInState.join(", ")}`);
-    return run.code === 0 && isEmpty;
+    return !hasFailed && isEmpty;
   }
 
   /** The stacks of the first deploy, and those that the user has deployed since. */
@@ -208,11 +217,13 @@ export class Play {
     return [...new Set([...stacks, ...stacksToDestroy(this.project.project, stacks)])];
   }
 
-  private async change(verb: "deploy" | "destroy", fault?: NamedFault): Promise<NarratedRun> {
-    const { print, stacks: first, directory, verbose, live } = this.options;
-    const stacks = verb === "destroy" ? stacksToDestroy(this.project.project, first) : first;
-    // what was deployed is what must go; in Python, another synth takes half a minute
-    const args = verb === "destroy" ? [SKIP_SYNTH] : [];
+  private async change(
+    verb: "deploy" | "destroy",
+    stacks: readonly string[],
+    args: readonly string[] = [],
+    fault?: NamedFault,
+  ): Promise<NarratedRun> {
+    const { print, directory, verbose, live } = this.options;
     const run = await runNarrated(this.project, {
       verb,
       stacks,
