@@ -93,13 +93,13 @@ describeTerraform("the host key of a machine", () => {
     expect(await bash(host.machine, INSTALLED)).toBe("");
   });
 
-  it("is verified by the script that uploads, also when the machine was seen a moment ago", async () => {
+  it("is verified by our own SSH client, also when the machine was seen a moment ago", async () => {
     recordAnother(new Date());
 
     const { code, output } = await deployAnew();
 
     expect(code).toBe(1);
-    expect(output).toContain("Error running command 'on-node'");
+    expect(output).toContain("Error running command 'install-node-js'");
     expect(output).toContain("i-first has a different host key than the recorded one");
     expect(output).not.toContain("Connecting to remote host");
     expect(await bash(host.machine, INSTALLED)).toBe("");
