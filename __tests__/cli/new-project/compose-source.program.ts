@@ -57,7 +57,7 @@ describe("the routes of a proxy's labels", () => {
   ])("get certificates, and with %j admit %j", async (flags, visitors, text) => {
     const result = await create(written(SITES), flags);
 
-    expect(result).toMatchObject({ router: `["${ALL}"]`, visitors });
+    expect(result).toMatchObject({ router: flags ? `["${ALL}", "::/0"]` : `["${ALL}"]`, visitors });
     expect(result.output).toContain(text);
   });
 });
