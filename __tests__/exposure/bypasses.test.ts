@@ -167,7 +167,7 @@ describe("two routes to one port", () => {
   }
 
   it.each(seedsOr([1]))("are never accepted if some request gets around a guard (seed %i)", async (seed) => {
-    const verdicts = { accepted: 0, refused: 0 };
+    const counts = { accepted: 0, refused: 0 };
     await fc.assert(
       fc.property(routedProgram, ({ router, tasks }) => {
         const routes = tasks?.api?.routes ?? [];
@@ -178,12 +178,12 @@ describe("two routes to one port", () => {
           routes.map((route) => [titleOf(route), { route, taskName: "api", path: "api" }]),
         );
         const problems = bypassProblems({ ...around, ways, access, routes: declared });
-        verdicts[problems.length === 0 ? "accepted" : "refused"]++;
+        counts[problems.length === 0 ? "accepted" : "refused"]++;
         return problems.length > 0 || !hasBypass(ways);
       }),
       { seed, numRuns: 250 },
     );
-    expect(Math.min(...Object.values(verdicts))).toBeGreaterThan(50);
+    expect(Math.min(...Object.values(counts))).toBeGreaterThan(50);
   });
 });
 

@@ -1,16 +1,28 @@
 /** The words for how a way relates to the guarded routes beside it. With them, a plan also shows what the removal of a route opens. */
-import { admittedBy, EVERYONE, type Guards, type Requests, visitorsOf, type Way } from "./exposure";
-import { requestsText, shortList } from "./exposure-text";
+import {
+  admittedBy,
+  EVERYONE,
+  type Guards,
+  hasGuards,
+  type Requests,
+  visitorsOf,
+  type Way,
+} from "./exposure";
+import { shortList } from "./exposure-text";
 import { bitsOf, containedIn } from "./networks";
 import { covers, overlap } from "./route-paths";
+import { routeKey } from "./router";
 
 /** A route, which may be no longer declared. */
 type Route = Required<Pick<Way, "requests" | "guards">>;
 
 /** The words that follow the visitors of some of these ways. */
-export function remarksOn(ways: readonly Way[], nameOf = requestsText): Map<Way, string> {
+export function remarksOn(
+  ways: readonly Way[],
+  nameOf: (requests: Requests) => string = routeKey,
+): Map<Way, string> {
   const routed = ways.filter((way): way is Way & Route => way.requests !== undefined);
-  const guarded = routed.filter(({ guards }) => Object.keys(guards).length > 0);
+  const guarded = routed.filter(({ guards }) => hasGuards(guards));
   const exceptions = guarded
     .filter(({ kind }) => kind === "route")
     .flatMap((route) =>

@@ -9,6 +9,7 @@ import {
   type Way,
 } from "./exposure";
 import { sha256 } from "./hash";
+import { routeKey } from "./router";
 
 /** Takes the place of a task's name for a `SharedWay`. */
 export const ALL_STACKS = "all stacks";
@@ -40,19 +41,14 @@ export function ownerOf(way: Way | SharedWay): string {
   return "task" in way ? way.task : ALL_STACKS;
 }
 
-/** Such as `shop.example.com/admin`. */
-export function requestsText({ host = "*", path }: Requests): string {
-  return host + path;
-}
-
-/** The same for the state, because a path may be a secret. The tag shows an edit, and its 8 bits are too few to find the path. */
+/** The `routeKey` for the state, because a path may be a secret. The tag shows an edit, and its 8 bits are too few to find the path. */
 export function hiddenText(requests: Requests): string {
   const { path, pathMatch = "" } = requests;
-  return requestsText({ ...requests, path: path && `/(hidden ${sha256(pathMatch + path).slice(0, 2)})` });
+  return routeKey({ ...requests, path: path && `/(hidden ${sha256(pathMatch + path).slice(0, 2)})` });
 }
 
 /** Such as `route shop.example.com/admin to its port 8000`, where "its" means the task. */
-export function wayText(way: Way | SharedWay, nameOf = requestsText): string {
+export function wayText(way: Way | SharedWay, nameOf: (requests: Requests) => string = routeKey): string {
   if (!("task" in way)) {
     if (way.kind === "routers") return "ports 80 and 443 of the routers";
     if (way.kind === "route") return "default for routes without cidrs";

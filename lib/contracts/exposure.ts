@@ -43,6 +43,11 @@ export interface Guards {
   readonly hasUnreadRules?: true;
 }
 
+/** Whether there is any check to pass. */
+export function hasGuards(guards: Guards): boolean {
+  return Object.keys(guards).length > 0;
+}
+
 /** One way from outside to a port of a task. */
 export interface Way {
   /** A `proxy` way leads through a route or a published port to a proxy of a Compose file, which passes requests on to the task. */

@@ -33,8 +33,8 @@ export interface TrafficRule {
   /** The addresses and networks that pass a maintenance. */
   readonly allowed?: readonly string[];
   /**
-   * The `entrancesOf` its services since a maintenance began, sorted. They stay closed if another service takes them. The masters add them,
-   * also to a rule of an earlier release.
+   * The `entrancesOf` its services since a maintenance began, sorted. They stay closed if another service takes them. The masters add them
+   * to each rule that lacks them.
    */
   readonly entrances?: readonly string[];
   /** The new services that have taken one of them, as after a rename, sorted. They are in maintenance as a whole. */

@@ -1,4 +1,4 @@
-import { memoized } from "./memoized";
+import { memoized } from "../../lib/contracts/memoized";
 import { minus, NOTHING, plus, Resources } from "./resources";
 import type { StatusUpdate, TaskState } from "./status-update";
 import type { TaskInfo } from "./task-info";

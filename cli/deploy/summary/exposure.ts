@@ -10,6 +10,7 @@ import {
   visitorsText,
   wayText,
 } from "../../../lib/contracts/exposure-text";
+import { portKey } from "../../../lib/contracts/router";
 import type { ClusterSummary } from "../../../lib/contracts/summary-format";
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, isSame, recordedSpecs, type Texts } from "./changes";
@@ -182,10 +183,10 @@ function entrancesOf(
         ),
       })),
     ...ports.map(({ protocol, port, taskPort, cidrs }) => ({
-      id: `${protocol} ${port}`,
+      id: portKey({ protocol, port }),
       access: [taskPort, cidrs.toSorted()].join(" "),
     })),
-    ...hostPorts.map((port) => ({ id: `tcp ${port}`, access: "" })),
+    ...hostPorts.map((port) => ({ id: portKey({ protocol: "tcp", port }), access: "" })),
   ];
 }
 

@@ -1,7 +1,8 @@
 /** Reads the routes on the masters. Unlike the state, those know the paths, and are right after an interrupted deploy. */
 import type { Guards, Requests, Way } from "../../../lib/contracts/exposure";
 import { heirsOf } from "../../../lib/contracts/exposure-remarks";
-import { hiddenText, requestsText } from "../../../lib/contracts/exposure-text";
+import { hiddenText } from "../../../lib/contracts/exposure-text";
+import { routeKey } from "../../../lib/contracts/router";
 import type { ClusterSummary } from "../../../lib/contracts/summary-format";
 import { isInstalled, type Tasks } from "./tasks";
 
@@ -29,8 +30,8 @@ export function liveRoutes({ name: cluster, sharedWays }: ClusterSummary, tasks:
 
 /** Whether the route of a way has a password now. */
 export function hasLivePassword({ requests }: Way, live: readonly LiveRoute[]): boolean {
-  const name = requests && requestsText(requests);
-  return live.some((one) => one.guards.hasPassword && requestsText(one.requests) === name);
+  const name = requests && routeKey(requests);
+  return live.some((one) => one.guards.hasPassword && routeKey(one.requests) === name);
 }
 
 /** For each way, the removed routes whose requests it gets without their guards. */
@@ -40,7 +41,7 @@ export function gainsOf(live: readonly LiveRoute[], ways: readonly Way[]): Map<W
     .flatMap((route) =>
       heirsOf(route, ways).map(({ way, lost }) => ({
         way,
-        text: `${requestsText(route.requests)} WITHOUT ${lost}`,
+        text: `${routeKey(route.requests)} WITHOUT ${lost}`,
       })),
     );
   return Map.groupBy(gains, ({ way }) => way);
@@ -51,7 +52,7 @@ export function revealer(known: readonly Requests[]): (text: string) => string {
   const byTag = Map.groupBy(known, hiddenText);
   return (text) =>
     text.replace(/\S+\/\(hidden \w+\)/g, (tag) => {
-      const [name = tag, other] = new Set(byTag.get(tag)?.map(requestsText));
+      const [name = tag, other] = new Set(byTag.get(tag)?.map(routeKey));
       return other === undefined ? name : tag;
     });
 }

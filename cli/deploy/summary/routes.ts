@@ -1,4 +1,5 @@
 import { stepInput } from "../../../client/stacks/template";
+import { portKey } from "../../../lib/contracts/router";
 import type { ClusterSummary, TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Declaration } from "./declarations";
 import { differences } from "./differences";
@@ -48,7 +49,7 @@ function formerOwner(service: Task, tasks: Tasks): string | undefined {
 }
 
 function detailOf({ routes = [], publishedPorts = [] }: Partial<TaskSummary> = {}): string {
-  return [...routes, ...publishedPorts.map(({ protocol, port }) => `${protocol} ${port}`)].join(", ");
+  return [...routes, ...publishedPorts.map(portKey)].join(", ");
 }
 
 /** The routes and published ports of a service before and after the deploy. Without the masters, both hide their paths, as the state does. */

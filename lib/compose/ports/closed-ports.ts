@@ -30,8 +30,6 @@ export interface Closure {
   readonly fix?: string;
   /** Whether the file binds it to one address. The command `new` warns if its route opens such a port. */
   readonly isBound?: boolean;
-  /** Whether visitors reach it by another way. */
-  readonly isServed?: boolean;
 }
 
 /** The reason for ports 80 and 443 beside routes. */
@@ -57,7 +55,7 @@ export function closureOf(planned: PlannedService, port: Port, context: PortCont
   const taken = takenBy(hostPortOf(port), protocol, context);
   if (taken !== undefined) return taken;
   const served = protocol === "tcp" ? context.whyServed(planned, target) : undefined;
-  if (served !== undefined) return { reason: served, isServed: true };
+  if (served !== undefined) return { reason: served };
   if (context.guest !== undefined)
     return {
       reason: `${context.guest} shares its cluster, whose ports are production's`,

@@ -3,7 +3,7 @@ import { Token } from "cdktf";
 import { knownMounts } from "../planning/image-volumes";
 import { imageWithFiles } from "../proxies/built-proxy";
 import { hostPortOf, type PortContext } from "./closed-ports";
-import type { PlannedPort, ServiceWithPorts } from "./planned-ports";
+import type { ServiceWithPorts } from "./planned-ports";
 import { ownProxyOf, portList } from "./summary";
 import { networksOf } from "../planning/network";
 import type { ComposeService } from "../planning/service";
@@ -41,15 +41,8 @@ function reportClosed({ service, filePorts = [] }: ServiceWithPorts): void {
   for (const [reason, fix] of fixes) {
     const ports = filePorts.filter(({ closure }) => closure?.reason === reason);
     const text = `${ports.length > 1 ? "each of" : "port"} ${portList(ports)} stays closed, because ${reason}`;
-    const advice = ports[0]?.closure?.isServed
-      ? `to open it all the same, give the service ${publishing(ports[0])}`
-      : fix;
-    service.report(fix ? "warning" : "decided", ["ports"], advice ? `${text}; ${advice}` : text);
+    service.report(fix ? "warning" : "decided", ["ports"], fix ? `${text}; ${fix}` : text);
   }
-}
-
-function publishing({ port, taskPort }: PlannedPort): string {
-  return `publishedPorts: [{ port: ${port}${taskPort === port ? "" : `, taskPort: ${taskPort}`}, cidrs: […] }]`;
 }
 
 /** Warns if a route changes the meaning of a proxy's settings, and refuses one that opens what the proxy keeps private. */

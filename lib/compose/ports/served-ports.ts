@@ -1,5 +1,5 @@
 /** Finds the ports of a file's services that visitors are meant to reach through a route or a proxy, and so not directly. */
-import type { Guards } from "../../contracts/exposure";
+import { hasGuards } from "../../contracts/exposure";
 import { guardsOf, type OwnProxy } from "../../mesos/workloads/exposure/ways";
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { PlannedService } from "../planning/plan";
@@ -24,10 +24,6 @@ function routesOf({ service, routes }: PlannedService): readonly TaskRoute[] {
 /** Whether a service has any. */
 export function hasRoutes(planned: PlannedService): boolean {
   return routesOf(planned).length > 0;
-}
-
-function hasAny(guards: Guards): boolean {
-  return Object.keys(guards).length > 0;
 }
 
 /** The tasks to which a service passes requests, and its guards; undefined if it is no proxy. */
@@ -61,7 +57,7 @@ export function servedPorts(
   const guarded = new Set(
     all.flatMap((one) =>
       routesOf(one)
-        .filter((route) => route.redirectTo === undefined && hasAny(guardsOf(route)))
+        .filter((route) => route.redirectTo === undefined && hasGuards(guardsOf(route)))
         .map(({ port = one.properties.ports?.[0] }) => `${one.service.taskName}:${port}`),
     ),
   );
@@ -84,7 +80,7 @@ export function servedPorts(
     if (isRouted || (service.name === page?.service && target === page.port)) return "a route serves it";
     if (before.has(service.name)) return "it passes requests to a service whose route has guards";
     const wasGuarded = formerRules.some(
-      ({ taskPort = target, guards }) => taskPort === target && hasAny(guards),
+      ({ taskPort = target, guards }) => taskPort === target && hasGuards(guards),
     );
     return wasGuarded
       ? "it would bypass the guards in the settings of its proxy"

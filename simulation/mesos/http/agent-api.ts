@@ -1,6 +1,6 @@
 import { type Agent, isLive, type Task } from "../cluster-state";
 import { Answer, ApiRequest, jsonAnswer, NOT_FOUND } from "./answer";
-import { memoized } from "../memoized";
+import { memoized } from "../../../lib/contracts/memoized";
 import type { Resources } from "../resources";
 import { isQueued } from "./executor-json";
 import type { JsonObject } from "./json";

@@ -10,7 +10,7 @@ import {
   Task,
   usedOf,
 } from "../cluster-state";
-import { memoized } from "../memoized";
+import { memoized } from "../../../lib/contracts/memoized";
 import type { JsonObject } from "./json";
 import { AGENT_PORT, EXECUTE_NAME, MESOS_RELEASE } from "./mesos-release";
 import { resourceListJson } from "./resources-json";

@@ -1,4 +1,4 @@
-import { memoized } from "../memoized";
+import { memoized } from "../../../lib/contracts/memoized";
 import { formatRanges, Resources } from "../resources";
 import { taskResources } from "../task-info";
 import type { Json, JsonObject } from "./json";

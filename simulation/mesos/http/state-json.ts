@@ -13,7 +13,7 @@ import {
   Task,
   usedOf,
 } from "../cluster-state";
-import { memoized } from "../memoized";
+import { memoized } from "../../../lib/contracts/memoized";
 import { plus } from "../resources";
 import type { JsonObject } from "./json";
 import { AGENT_PORT, EXECUTE_NAME, MASTER_PORT, MESOS_RELEASE } from "./mesos-release";

@@ -15,7 +15,7 @@ import { OPERATOR_ANSWERS } from "../../../../simulation/mesos/http/operator-jso
 import { schedulerCall, schedulerEvent, streamId } from "../../../../simulation/mesos/http/scheduler-api";
 import { stateJson } from "../../../../simulation/mesos/http/state-json";
 import { teardown } from "../../../../simulation/mesos/http/teardown";
-import { memoized } from "../../../../simulation/mesos/memoized";
+import { memoized } from "../../../../lib/contracts/memoized";
 import type { Process } from "../world/machine";
 import { request } from "../world/network";
 import type { Agent } from "./agent";

@@ -3,10 +3,12 @@ import {
   admittedBy,
   EVERYONE,
   type Guards,
+  hasGuards,
   type Requests,
   visitorsOf,
   type Way,
 } from "../../../contracts/exposure";
+import { memoized } from "../../../contracts/memoized";
 import { bitsOf, containedIn } from "../../../contracts/networks";
 import { covers, fromTask, overlap, type Paths, toTask } from "../../../contracts/route-paths";
 
@@ -62,7 +64,7 @@ function sharedPaths(guarded: Rivalled, open: Rivalled, within: Paths): Paths | 
     return fromTask(requests, shared).some((paths) => !longer.some((one) => covers(one.requests, paths)));
   };
   // Only a route with a guard also takes other spellings of its path, such as /ADMIN.
-  const strict = open.rivals.filter(({ guards }) => Object.keys(guards).length > 0);
+  const strict = open.rivals.filter(({ guards }) => hasGuards(guards));
   return isLeft(guarded, guarded.rivals) && isLeft(open, strict) ? shared : undefined;
 }
 
@@ -83,19 +85,14 @@ function unlimitedPaths(limit: Limit, guarded: Rivalled, open: Rivalled): Paths 
 }
 
 /** Each route is compared with all others, so a list of networks is read only once. */
-function once<Key extends object, Value>(read: (key: Key) => Value): (key: Key) => Value {
-  const known = new WeakMap<Key, Value>();
-  return (key) => known.get(key) ?? (known.set(key, read(key)).get(key) as Value);
-}
-
-const networksOf = once((cidrs: readonly string[]) => {
+const networksOf = memoized((cidrs: readonly string[]) => {
   const admits = containedIn(admittedBy(cidrs));
   const isUnknown = cidrs.some((one) => bitsOf(one) === undefined);
   return { admits, isUnknown, text: cidrs.toSorted().join(), isClosed: !EVERYONE.every(admits) };
 });
 
 /** Without networks in `router.cidrs`, you may open the routers' ports by a rule of your own. */
-const visitorsBy = once(({ ingress, guards }: OpenWay) =>
+const visitorsBy = memoized(({ ingress, guards }: OpenWay) =>
   visitorsOf({ ingress: ingress?.some(({ cidrs }) => cidrs.length > 0) ? ingress : undefined, guards }),
 );
 

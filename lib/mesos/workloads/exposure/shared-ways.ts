@@ -1,5 +1,5 @@
 import type { SharedWay } from "../../../contracts/exposure";
-import { ROUTER_PORTS } from "../../../contracts/ports";
+import { isWebPort } from "../task-properties/published-port";
 import { hostPortIngress, type Opening, type RouteAccess } from "./ingress";
 
 /**
@@ -13,7 +13,7 @@ export function sharedWays(
   lacksFirewall = false,
 ): SharedWay[] {
   const ports = [...new Set(openings.map(({ port }) => port))].filter(
-    (port) => routes === undefined || !ROUTER_PORTS.some((one) => one.port === port),
+    (port) => routes === undefined || !isWebPort({ port }),
   );
   const toHostPorts = (lacksFirewall ? [undefined] : ports).map((port): SharedWay => ({
     kind: "host port",

@@ -1,4 +1,4 @@
-/** Computes a result once for each object. The model never changes an object, and most of them outlast many requests. */
+/** Computes a result once for each object. The object must not change afterwards. */
 export function memoized<Key extends object, Result>(compute: (key: Key) => Result): (key: Key) => Result {
   const results = new WeakMap<Key, Result>();
   return (key) => {
