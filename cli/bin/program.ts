@@ -5,6 +5,7 @@ import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { withAdvice } from "../command-line/compose-habits";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
 import { nameStacks } from "../../client/stacks/environments";
+import { requireOneEnvironment } from "../../client/stacks/stack-files";
 import { COMMAND, ignoreClosedOutput, IS_SHOP_ALIAS, progress } from "../../client/terminal/print";
 import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
 
@@ -86,6 +87,7 @@ function fullCommand({ name, kind }: ListedCommand): Command {
       command.error(`error: ${name} has no option '--${option}'`);
     const { stack } = program.opts<{ stack?: string }>();
     if (stack !== undefined) nameStacks([stack]);
+    requireOneEnvironment(process.cwd());
   });
 }
 

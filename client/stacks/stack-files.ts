@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { attempt } from "../../lib/contracts/attempt";
-import { type EnvironmentsRecord, PRODUCTION } from "../../lib/contracts/environment-format";
+import { ENVIRONMENT_VARIABLE, type EnvironmentsRecord, namedEnvironment, namedStacks, PRODUCTION } from "../../lib/contracts/environment-format";
 import { writeWhole } from "../system/write-whole";
 import { readCdktfJson } from "./cdktf-json";
 import { environmentsIn, ofChosenEnvironment } from "./environments";
@@ -38,6 +38,15 @@ export function projectEnvironments(project: string): EnvironmentsRecord | undef
   return stackNames(project)
     .map((name) => environmentsIn(stackFolder(project, name)))
     .find((record) => record !== undefined);
+}
+
+/** @throws Error if the shell chooses one environment, and the command line another. Most commands run no synth, which would refuse that. */
+export function requireOneEnvironment(project: string): void {
+  if (!process.env[ENVIRONMENT_VARIABLE] || namedStacks(process.env).length === 0) return;
+  const { names = [] } = projectEnvironments(project) ?? {};
+  const isOfProduction = (stack: string) => environmentsIn(stackFolder(project, stack))?.chosen === PRODUCTION;
+  const { refusal } = namedEnvironment(process.env, names, isOfProduction);
+  if (refusal !== undefined) throw new Error(refusal);
 }
 
 /** The stack that a name means. In a program with environments, `production` is another name for its main stack. */

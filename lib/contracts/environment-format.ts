@@ -53,3 +53,19 @@ export function groupOf(environment: string): string {
 export function namedStacks(variables: Readonly<Record<string, string | undefined>>): string[] {
   return JSON.parse(variables[NAMED_VARIABLE] || "[]") as string[];
 }
+
+/** The environment that the variable or the command line names. If they name several, the command must stop with the refusal. */
+export function namedEnvironment(
+  variables: Readonly<Record<string, string | undefined>>,
+  names: readonly string[],
+  isOfProduction: (stack: string) => boolean,
+): { readonly chosen: string; readonly refusal?: string } {
+  const wanted = variables[ENVIRONMENT_VARIABLE];
+  const named = namedStacks(variables).flatMap((name) => {
+    if (isEnvironment(names, name)) return name;
+    return name === PRODUCTION || isOfProduction(name) ? PRODUCTION : [];
+  });
+  const [chosen = PRODUCTION, other] = new Set([...(wanted ? [wanted] : []), ...named]);
+  const both = `${chosen}${wanted ? ` in ${ENVIRONMENT_VARIABLE},` : ""} and ${other}`;
+  return { chosen, refusal: other && `a command must work on one environment, got ${both}; run it for each` };
+}

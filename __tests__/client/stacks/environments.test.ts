@@ -9,7 +9,7 @@ import { hasOtherManifest } from "../../../client/stacks/current-stacks";
 import { inEnvironment, nameStacks } from "../../../client/stacks/environments";
 import { setOtherStacksAside } from "../../../client/stacks/known-stacks";
 import { readManifest } from "../../../client/stacks/manifest";
-import { stackNamed, stackNames } from "../../../client/stacks/stack-files";
+import { requireOneEnvironment, stackNamed, stackNames } from "../../../client/stacks/stack-files";
 import { ENVIRONMENTS_FILE, NAMED_VARIABLE } from "../../../lib/contracts/environment-format";
 import type { History } from "../../../lib/contracts/release-format";
 import { writeProject } from "../../compose/projects";
@@ -58,6 +58,35 @@ describe("the stacks of a project with environments", () => {
     expect(await inEnvironment("pr-1", async () => stackNames(project))).toEqual(["pr-1"]);
     nameStacks(["staging/web"]);
     expect(stackNames(project)).toEqual(["staging"]);
+  });
+
+  it.each([
+    ["staging", "production", "staging in CDKTF_MESOS_ENVIRONMENT, and production"],
+    ["staging", "blog", "staging in CDKTF_MESOS_ENVIRONMENT, and production"],
+    ["staging", "pr-2", "staging in CDKTF_MESOS_ENVIRONMENT, and pr-2"],
+    ["production", "staging/web", "production in CDKTF_MESOS_ENVIRONMENT, and staging"],
+  ])("are refused without a synth if the shell has %s, and the command line %s", async (shell, named, both) => {
+    const project = projectWith("blog", "staging");
+
+    await expect(
+      inEnvironment(shell, async () => (nameStacks([named]), requireOneEnvironment(project))),
+    ).rejects.toThrow(`a command must work on one environment, got ${both}; run it for each`);
+  });
+
+  it.each([
+    ["staging", "staging"],
+    ["staging", "web"],
+    ["production", "blog"],
+  ])("are those of the shell's %s if the command line names %s", async (shell, named) => {
+    const project = projectWith("blog", "staging");
+
+    const names = await inEnvironment(shell, async () => {
+      nameStacks([named]);
+      requireOneEnvironment(project);
+      return stackNames(project);
+    });
+
+    expect(names).toEqual([shell === "production" ? "blog" : shell]);
   });
 
   it("never take staging for production, even if it is the only one", () => {

@@ -6,7 +6,7 @@ import {
   groupOf,
   isEnvironment,
   LONGEST_WORD,
-  namedStacks,
+  namedEnvironment,
   PRODUCTION,
 } from "../../../contracts/environment-format";
 import { ValidationError } from "../../../errors";
@@ -47,16 +47,8 @@ export function chosenEnvironment(scope: Construct, names: readonly string[]): s
       `${ENVIRONMENT_VARIABLE} must be one of ${[PRODUCTION, ...names].join(", ")}, got ${JSON.stringify(wanted)}; ` +
         "a * matches only lower-case letters and digits",
     );
-  const named = namedStacks(env).flatMap((name) => {
-    if (name === PRODUCTION || name === TerraformStack.of(scope).node.id) return PRODUCTION;
-    return isEnvironment(names, name) ? name : [];
-  });
-  const [chosen = PRODUCTION, other] = new Set([...(wanted === undefined ? [] : [wanted]), ...named]);
-  if (other !== undefined)
-    throw new ValidationError(
-      scope,
-      `a command must work on one environment, got ${chosen}${wanted ? ` in ${ENVIRONMENT_VARIABLE},` : ""} and ${other}; run it for each`,
-    );
+  const { chosen, refusal } = namedEnvironment(env, names, (one) => one === TerraformStack.of(scope).node.id);
+  if (refusal !== undefined) throw new ValidationError(scope, refusal);
   if (chosen.length > groupOf(chosen).length + 1 + LONGEST_WORD)
     throw new ValidationError(
       scope,
