@@ -68,6 +68,8 @@ export interface ReleasedTask extends Origin {
   readonly digest?: string;
   /** That of its definition. */
   readonly hash?: string;
+  /** When the first replica of a service's new version became healthy, and `null` until then. Without it, `time` counts. */
+  readonly servedAt?: number | null;
   readonly isRemoved?: true;
   /** Whether it runs another version than its stack declares. */
   readonly isRolledBack?: true;

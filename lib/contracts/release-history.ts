@@ -9,10 +9,19 @@ export function changesVersions({ action }: Pick<Release, "action">): boolean {
   return ["deploy", "rollback", "remove"].includes(action);
 }
 
-/** The versions that the services and jobs had at a time, by their names. */
+/** The versions that the masters wanted at a time, by the names of the services and jobs. */
 export function liveAt(history: Pick<History, "base" | "releases">, time = Infinity): Map<string, LiveTask> {
+  return latestOf(versionsIn(history, time));
+}
+
+/** The versions that served at a time. An update counts from its first healthy replica, so one that has never started does not. */
+export function servingAt(history: Pick<History, "base" | "releases">, time = Infinity): Map<string, LiveTask> {
+  return latestOf(versionsIn(history, time).filter(({ servedAt = 0 }) => servedAt !== null && servedAt <= time));
+}
+
+function latestOf(versions: readonly LiveTask[]): Map<string, LiveTask> {
   const live = new Map<string, LiveTask>();
-  for (const task of versionsIn(history, time)) {
+  for (const task of versions) {
     if (task.isRemoved) live.delete(task.name);
     else live.set(task.name, task);
   }
@@ -72,13 +81,15 @@ export function mergedHistory(all: readonly History[]): History {
   };
 }
 
-/** Joins two parts or copies of a release. For a task that both have, the second only adds its digest. */
+/** Joins two parts or copies of a release. For a task that both have, the second only adds its digest, and when it began to serve. */
 export function mergedRelease(one: Release, other: Release): Release {
   const others = new Map(other.tasks.map((task) => [task.name, task]));
   const own = one.tasks.map((task) => {
     const copy = others.get(task.name);
     others.delete(task.name);
-    return { ...task, digest: task.digest ?? (copy?.image === task.image ? copy?.digest : undefined) };
+    const digest = task.digest ?? (copy?.image === task.image ? copy?.digest : undefined);
+    const served = [task, copy].flatMap((each) => (each?.hash === task.hash ? (each?.servedAt ?? []) : []));
+    return { ...task, digest, ...(served.length > 0 && { servedAt: Math.min(...served) }) };
   });
   return {
     ...(other.time < one.time ? other : one),

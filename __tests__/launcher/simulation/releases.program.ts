@@ -2,7 +2,7 @@
 import { recordDeploy } from "../../../client/cluster/steps/deploy/release";
 import { endUpdate, startService } from "../../../client/cluster/steps/deploy/tasks";
 import type { History } from "../../../lib/contracts/release-format";
-import { liveAt, mergedHistory } from "../../../lib/contracts/release-history";
+import { liveAt, mergedHistory, servingAt } from "../../../lib/contracts/release-history";
 import { commitOf, deployOf } from "../../support/commits";
 import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";
@@ -53,6 +53,21 @@ async function commits({ master }: Story): Promise<Record<string, string | undef
     result.flatMap(({ service, release }) => (release ? [[service, release.commit?.id[0]]] : [])),
   );
 }
+
+it.each([1, 3])("only versions that have served count at a time of a failed deploy (%d masters)", (masters) =>
+  Story.play(async (story) => {
+    await deploy(story, 1, { worker: "good-0", web: "good-0" });
+    await deploy(story, 2, { worker: "good-1", web: "crashing-1" });
+    const history = mergedHistory(await Promise.all(story.masters.map(historyOf)));
+    const [, failed, rollback] = history.releases;
+    const servedAt = (time = NaN): string =>
+      ["worker", "web"].map((name) => servingAt(history, time).get(name)?.commit?.id[0]).join();
+
+    // The new worker has served, until it was undone with its application.
+    expect([failed?.time, (rollback?.time ?? NaN) - 0.01, Infinity].map(servedAt)).toEqual(["1,1", "2,1", "1,1"]);
+    expect(failed?.tasks.map(({ servedAt }) => servedAt)).toEqual([expect.any(Number), null]);
+  }, masters),
+);
 
 it.each([1, 3])(
   "a failed update returns to the earlier commit, and the next deploy moves on (%d masters)",

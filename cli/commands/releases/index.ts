@@ -6,8 +6,8 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { serviceNames } from "../../../client/cluster/service-names";
 import { localTime } from "../../../client/terminal/past-time";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
-import type { History } from "../../../lib/contracts/release-format";
-import { changesVersions, liveAt, mergedHistory, versionsIn } from "../../../lib/contracts/release-history";
+import { commitWord, type History, type LiveTask } from "../../../lib/contracts/release-format";
+import { changesVersions, liveAt, mergedHistory, servingAt, versionsIn } from "../../../lib/contracts/release-history";
 import { clusterHelp } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";
@@ -42,7 +42,9 @@ recorded, because it may have a password.
   commit, project  each with id, isDirty, subject, branch and time; project is
                    present if that is another repository
   tasks            the services and jobs that it concerns, each with name, time,
-                   image, digest, commit, project, isRemoved and isRolledBack
+                   image, digest, commit, project, isRemoved and isRolledBack.
+                   servedAt is the time of an update's first healthy replica,
+                   or null if it has had none
   kept             the names of those that a deploy has found up to date
 
 With --at, it has an entry as in tasks for each service and job, with the
@@ -58,7 +60,7 @@ export const command: Command = new Command("releases")
   .description("List the deploys, rollbacks and manual changes, with their times, people and commits.")
   .argument("[service...]", "or jobs, or applications (default: all)")
   .addOption(
-    new Option("--at <time>", "show the versions at that time instead, and who deployed them")
+    new Option("--at <time>", "show the versions that served at that time instead, and who deployed them")
       .argParser(pastTime)
       .conflicts(["since", "until", "tail"]),
   )
@@ -126,12 +128,16 @@ function printVersions(
     throw new Error(
       `--at must be ${localTime(history.since ?? 0)} or later, because the masters have dropped older releases`,
     );
-  const tasks = [...liveAt(history, end).values()]
-    .filter(({ name }) => names?.includes(name) ?? true)
-    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  const [serving, wanted] = [servingAt(history, end), liveAt(history, end)];
+  const isChosen = ({ name }: LiveTask): boolean => names?.includes(name) ?? true;
+  const tasks = [...serving.values()].filter(isChosen).sort((one, other) => (one.name < other.name ? -1 : 1));
+  for (const { name, hash, time, commit } of [...wanted.values()].filter(isChosen))
+    if (hash !== serving.get(name)?.hash)
+      warn(
+        `${name}: ${commit ? commitWord(commit) : "a new version"} was installed at ${localTime(time)}, but had no healthy replica yet`,
+      );
   if (json) return print(JSON.stringify(tasks));
-  if (tasks.length === 0)
-    return warn(`the masters have no record of anything that was deployed at ${localTime(at)}`);
+  if (tasks.length === 0) return warn(`the masters have no record of anything that served at ${localTime(at)}`);
   versionTable(tasks).forEach(print);
   // A service that was stopped has a version too.
   const oldest = Math.min(...tasks.map(({ time }) => time));

@@ -46,7 +46,7 @@ export function versionTable(tasks: readonly LiveTask[]): string[] {
   const rows = tasks.map((task) => {
     const { name, time, action, person = MASTERS, image, digest } = task;
     const shown = [image?.replace(/^.*\/|@.*/g, "") ?? "-", digest === undefined ? "-" : shortDigest(digest)];
-    return [name, originText(task), localTime(time), action, person, ...shown];
+    return [name, originText(task), localTime(Math.max(time, task.servedAt ?? 0)), action, person, ...shown];
   });
   return table(["service", "commit", "since", "action", "by", "image", "digest"], rows);
 }

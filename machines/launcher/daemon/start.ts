@@ -13,6 +13,7 @@ import { JobRunner } from "../jobs/job-runner";
 import { namesPart } from "../names/publisher";
 import { pinsPart } from "../pins/pinner";
 import { ProtectionPublisher } from "../protection/publisher";
+import { servingPart } from "../releases/serving";
 import { SharedRemovals } from "../removals/keeper";
 import { RoutesPublisher } from "../routes/publisher";
 import { Autoscaler } from "../scaling/autoscaler";
@@ -44,6 +45,7 @@ export function startLauncher(host: Host): LauncherClient {
     // Before the services, which would take the leader's rollback for a missed update.
     new UpdateWatch(launcher, context),
     pinsPart(launcher),
+    servingPart(launcher),
     new AddressPublisher(launcher, network),
     removals,
     scales,

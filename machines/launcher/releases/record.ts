@@ -8,16 +8,19 @@ import type {
   Signature,
 } from "../../../lib/contracts/release-format";
 import {
+  changesVersions,
   liveAt,
   mergedHistory,
   mergedRelease,
   NO_HISTORY,
+  servingAt,
   versionsIn,
 } from "../../../lib/contracts/release-history";
 import type { ParamsOf } from "../../../lib/contracts/requests";
 import { imageOf, labelOf, parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { imagesFolder } from "../commands/images/image-store";
+import { isJob } from "../commands/services/service-files";
 import { plainLine, rounded } from "../events/changes";
 import { currentOf } from "../pins/current";
 import { digestOf } from "../pins/pins";
@@ -126,12 +129,16 @@ export function recordDeploy(host: Host, { by, declared }: ParamsOf<"record-depl
 export async function recordDigest(host: Host, name: string, tag: string, digest: string): Promise<void> {
   const live = readLive(host)?.tasks.find((task) => task.name === name);
   if (live === undefined || live.image !== tag || live.digest !== undefined) return;
-  const completed = <Task extends ReleasedTask>(task: Task): Task =>
-    task.name === name && task.hash === live.hash && task.digest === undefined ? { ...task, digest } : task;
-  await changeHistory(host, (history) => ({
+  await amend(host, (task) => task.name === name && task.hash === live.hash && !task.digest && { digest });
+}
+
+/** Adds what was not known yet to the recorded versions. */
+export function amend(host: Host, news: (task: ReleasedTask) => Partial<ReleasedTask> | false): Promise<void> {
+  const amended = <Task extends ReleasedTask>(task: Task): Task => ({ ...task, ...news(task) });
+  return changeHistory(host, (history) => ({
     ...history,
-    base: history.base.map(completed),
-    releases: history.releases.map((release) => ({ ...release, tasks: release.tasks.map(completed) })),
+    base: history.base.map(amended),
+    releases: history.releases.map((release) => ({ ...release, tasks: release.tasks.map(amended) })),
   }));
 }
 
@@ -142,7 +149,11 @@ function record(
 ): Promise<void> {
   return changeHistory(host, (history) => {
     const { detail, ...content } = contentFor(history);
-    const part: Release = { ...by, time: now(host), ...content, detail: detail && plainLine(detail) };
+    const serving = servingAt(history);
+    const isUpdate = ({ name, hash }: ReleasedTask): boolean =>
+      changesVersions(content) && hash !== undefined && hash !== serving.get(name)?.hash && !isJob(host, name);
+    const tasks = content.tasks.map((task) => (isUpdate(task) ? { ...task, servedAt: null } : task));
+    const part: Release = { ...by, time: now(host), ...content, tasks, detail: detail && plainLine(detail) };
     const isKnown = history.releases.some(({ id }) => id === by.id);
     const releases = isKnown
       ? history.releases.map((one) => (one.id === by.id ? mergedRelease(part, one) : one))
