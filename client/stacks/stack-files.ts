@@ -1,7 +1,13 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { attempt } from "../../lib/contracts/attempt";
-import { ENVIRONMENT_VARIABLE, type EnvironmentsRecord, namedEnvironment, namedStacks, PRODUCTION } from "../../lib/contracts/environment-format";
+import {
+  ENVIRONMENT_VARIABLE,
+  type EnvironmentsRecord,
+  namedEnvironment,
+  namedStacks,
+  PRODUCTION,
+} from "../../lib/contracts/environment-format";
 import { writeWhole } from "../system/write-whole";
 import { readCdktfJson } from "./cdktf-json";
 import { environmentsIn, ofChosenEnvironment } from "./environments";
@@ -44,7 +50,8 @@ export function projectEnvironments(project: string): EnvironmentsRecord | undef
 export function requireOneEnvironment(project: string): void {
   if (!process.env[ENVIRONMENT_VARIABLE] || namedStacks(process.env).length === 0) return;
   const { names = [] } = projectEnvironments(project) ?? {};
-  const isOfProduction = (stack: string) => environmentsIn(stackFolder(project, stack))?.chosen === PRODUCTION;
+  const isOfProduction = (stack: string) =>
+    environmentsIn(stackFolder(project, stack))?.chosen === PRODUCTION;
   const { refusal } = namedEnvironment(process.env, names, isOfProduction);
   if (refusal !== undefined) throw new Error(refusal);
 }

@@ -3,7 +3,8 @@ import type { ChildProcess } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { attempt, succeeds } from "../../lib/contracts/attempt";
+import { attempt } from "../../lib/contracts/attempt";
+import { isAlive } from "../system/is-alive";
 import { progress } from "../terminal/print";
 
 /** File in a stack's folder with the process id of a Terraform that was interrupted and still runs. */
@@ -65,9 +66,4 @@ export async function awaitStopped(folder: string, signal?: AbortSignal): Promis
 function stoppingIn(folder: string): number | undefined {
   const pid = Number(attempt(() => fs.readFileSync(path.join(folder, STOPPING), "utf8")));
   return isAlive(pid) ? pid : undefined;
-}
-
-/** Whether this user has a process with that id. */
-export function isAlive(pid: number): boolean {
-  return pid > 0 && succeeds(() => process.kill(pid, 0));
 }

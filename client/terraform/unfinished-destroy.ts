@@ -4,7 +4,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isAlive } from "./interrupted-terraform";
+import { isAlive } from "../system/is-alive";
 
 /** Holds the process id of cdktf and, unless it was interrupted, that of the wrapper. `bin/safe-terraform` creates it. */
 const RECORD = ".unfinished-destroy";

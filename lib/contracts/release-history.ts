@@ -15,8 +15,13 @@ export function liveAt(history: Pick<History, "base" | "releases">, time = Infin
 }
 
 /** The versions that served at a time. An update counts from its first healthy replica, so one that has never started does not. */
-export function servingAt(history: Pick<History, "base" | "releases">, time = Infinity): Map<string, LiveTask> {
-  return latestOf(versionsIn(history, time).filter(({ servedAt = 0 }) => servedAt !== null && servedAt <= time));
+export function servingAt(
+  history: Pick<History, "base" | "releases">,
+  time = Infinity,
+): Map<string, LiveTask> {
+  return latestOf(
+    versionsIn(history, time).filter(({ servedAt = 0 }) => servedAt !== null && servedAt <= time),
+  );
 }
 
 function latestOf(versions: readonly LiveTask[]): Map<string, LiveTask> {

@@ -91,6 +91,23 @@ describe("the command releases", () => {
     expect(lines.at(-1)).toContain(`${at(15)} stop`);
   });
 
+  it.each([
+    [null, 16, "1111111"],
+    [START + 720, 11, "1111111"],
+    [START + 720, 12, "2222222"],
+  ])("counts an update from its first healthy replica (%s, minute %d)", async (servedAt, minute, commit) => {
+    const update = release(10, 2, ["blog-web"]);
+    const tasks = update.tasks.map((task) => ({ ...task, servedAt }));
+
+    const lines = await releases(["web", "--at", at(minute)], {
+      releases: [release(0, 1, ["blog-web"]), { ...update, tasks }],
+    });
+
+    const note = `blog-web: 2222222 was installed at ${at(10)}, but had no healthy replica yet`;
+    expect(lines[1]).toContain(`blog-web ${commit}`);
+    expect(jest.mocked(warn).mock.calls.flat().includes(note)).toBe(commit === "1111111");
+  });
+
   it("refuses a time before its history, and an unknown service", async () => {
     await expect(releases(["--at", at(5)], { since: START + 600 })).rejects.toThrow(at(10));
     await expect(releases(["wbe"])).rejects.toThrow("blog-web");

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { synthesizeOnce } from "../../../client/stacks/current-stacks";
-import { isAlive } from "../../../client/terraform/interrupted-terraform";
+import { isAlive } from "../../../client/system/is-alive";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import { eventually } from "../../../simulation/aws/account/eventually";
 import { failure, projectForEachTest, type StacksProject } from "./stacks-project";

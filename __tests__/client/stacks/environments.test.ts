@@ -65,13 +65,16 @@ describe("the stacks of a project with environments", () => {
     ["staging", "blog", "staging in CDKTF_MESOS_ENVIRONMENT, and production"],
     ["staging", "pr-2", "staging in CDKTF_MESOS_ENVIRONMENT, and pr-2"],
     ["production", "staging/web", "production in CDKTF_MESOS_ENVIRONMENT, and staging"],
-  ])("are refused without a synth if the shell has %s, and the command line %s", async (shell, named, both) => {
-    const project = projectWith("blog", "staging");
+  ])(
+    "are refused without a synth if the shell has %s, and the command line %s",
+    async (shell, named, both) => {
+      const project = projectWith("blog", "staging");
 
-    await expect(
-      inEnvironment(shell, async () => (nameStacks([named]), requireOneEnvironment(project))),
-    ).rejects.toThrow(`a command must work on one environment, got ${both}; run it for each`);
-  });
+      await expect(
+        inEnvironment(shell, async () => (nameStacks([named]), requireOneEnvironment(project))),
+      ).rejects.toThrow(`a command must work on one environment, got ${both}; run it for each`);
+    },
+  );
 
   it.each([
     ["staging", "staging"],

@@ -64,7 +64,11 @@ it.each([1, 3])("only versions that have served count at a time of a failed depl
       ["worker", "web"].map((name) => servingAt(history, time).get(name)?.commit?.id[0]).join();
 
     // The new worker has served, until it was undone with its application.
-    expect([failed?.time, (rollback?.time ?? NaN) - 0.01, Infinity].map(servedAt)).toEqual(["1,1", "2,1", "1,1"]);
+    expect([failed?.time, (rollback?.time ?? NaN) - 0.01, Infinity].map(servedAt)).toEqual([
+      "1,1",
+      "2,1",
+      "1,1",
+    ]);
     expect(failed?.tasks.map(({ servedAt }) => servedAt)).toEqual([expect.any(Number), null]);
   }, masters),
 );

@@ -7,7 +7,13 @@ import { serviceNames } from "../../../client/cluster/service-names";
 import { localTime } from "../../../client/terminal/past-time";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { commitWord, type History, type LiveTask } from "../../../lib/contracts/release-format";
-import { changesVersions, liveAt, mergedHistory, servingAt, versionsIn } from "../../../lib/contracts/release-history";
+import {
+  changesVersions,
+  liveAt,
+  mergedHistory,
+  servingAt,
+  versionsIn,
+} from "../../../lib/contracts/release-history";
 import { clusterHelp } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";
@@ -131,13 +137,14 @@ function printVersions(
   const [serving, wanted] = [servingAt(history, end), liveAt(history, end)];
   const isChosen = ({ name }: LiveTask): boolean => names?.includes(name) ?? true;
   const tasks = [...serving.values()].filter(isChosen).sort((one, other) => (one.name < other.name ? -1 : 1));
-  for (const { name, hash, time, commit } of [...wanted.values()].filter(isChosen))
-    if (hash !== serving.get(name)?.hash)
+  for (const { name, release, time, commit } of [...wanted.values()].filter(isChosen))
+    if (release !== serving.get(name)?.release)
       warn(
         `${name}: ${commit ? commitWord(commit) : "a new version"} was installed at ${localTime(time)}, but had no healthy replica yet`,
       );
   if (json) return print(JSON.stringify(tasks));
-  if (tasks.length === 0) return warn(`the masters have no record of anything that served at ${localTime(at)}`);
+  if (tasks.length === 0)
+    return warn(`the masters have no record of anything that served at ${localTime(at)}`);
   versionTable(tasks).forEach(print);
   // A service that was stopped has a version too.
   const oldest = Math.min(...tasks.map(({ time }) => time));

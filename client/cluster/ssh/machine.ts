@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
-import { isAlive } from "../../terraform/interrupted-terraform";
+import { isAlive } from "../../system/is-alive";
 import type { KeyAgent } from "../deployed-cluster";
 import { report } from "../steps/report";
 import { explainRefusal, type Refusal, refusalIn } from "./changed-host-key";

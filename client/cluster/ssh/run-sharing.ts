@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { succeeds } from "../../../lib/contracts/attempt";
 import { sha256 } from "../../../lib/contracts/hash";
 import { expandHome, textOf } from "../../ssh-keys/read-key";
-import { isAlive } from "../../terraform/interrupted-terraform";
+import { isHeldByOther, tryLock, unlock } from "../../system/process-lock";
 import type { Login, Route } from "./login";
 import { recordText } from "./records";
 import { CLOSE_LOGINS, LENT_LOGINS, type LentLogin, OPENING } from "./sharing";
@@ -34,7 +34,7 @@ export class Seat {
   ) {}
 
   /**
-   * Takes the first free seat. Each is a file with the id of its process, and is free again when that has ended.
+   * Takes the first free seat. Each is a lock, which is free again when its process has ended.
    *
    * @returns undefined if the folder cannot be used
    */
@@ -44,7 +44,8 @@ export class Seat {
     const isNew = succeeds(() => fs.mkdirSync(folder, { mode: 0o700 }));
     if (!ownFile(folder)?.isDirectory()) return undefined;
     let seat = 0;
-    while (!claim(`${folder}/seat-${seat}`)) if (!fs.existsSync(`${folder}/seat-${seat++}`)) return undefined;
+    while (!tryLock(`${folder}/seat-${seat}`))
+      if (!fs.existsSync(`${folder}/seat-${seat++}`)) return undefined;
     if (isNew) {
       // Terraform waits for every process that has its output open.
       spawn("bash", [CLOSE_LOGINS, folder, `${terraformPid}`], { cwd: "/", detached: true, stdio: "ignore" })
@@ -56,9 +57,9 @@ export class Seat {
 
   /** Does some work while no other step of the run does work of this name. */
   public async inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
-    const file = path.join(this.folder, `${name}.turn`);
-    while (fs.existsSync(this.folder) && !claim(file)) await sleep(5 * POLL_MS);
-    return work().finally(() => fs.rmSync(file, { force: true }));
+    const lock = path.join(this.folder, `${name}.turn`);
+    while (fs.existsSync(this.folder) && !tryLock(lock)) await sleep(5 * POLL_MS);
+    return work().finally(() => unlock(lock));
   }
 
   /** The connection for a route. While another step opens it, this waits: many begin at once, and each would log in. */
@@ -71,15 +72,15 @@ export class Seat {
     const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
     const opener = `${socket}.opener`;
     // A session of this step may stay open until the next one has ended.
-    if (!fs.existsSync(socket) && !claim(opener) && holderOf(opener) !== process.pid)
-      while (!fs.existsSync(socket) && isAlive(holderOf(opener))) await sleep(POLL_MS);
+    if (!fs.existsSync(socket) && !tryLock(opener))
+      while (!fs.existsSync(socket) && isHeldByOther(opener)) await sleep(POLL_MS);
     return { socket, options: [...OPENING, `ControlPath=${socket}`] };
   }
 }
 
 /** Call it when a session has ended. If it could not open the connection, those that wait try by themselves. */
 export function leaveConnection({ socket }: SharedConnection): void {
-  if (holderOf(`${socket}.opener`) === process.pid) succeeds(() => fs.rmSync(`${socket}.opener`));
+  unlock(`${socket}.opener`);
 }
 
 /** The open connection with exactly this login of the command that runs Terraform. Steps neither open nor close those. */
@@ -109,21 +110,4 @@ function isSameKey(one: string, other: string): boolean {
 function ownFile(file: string): fs.Stats | undefined {
   const found = fs.lstatSync(file, { throwIfNoEntry: false });
   return found?.uid === process.getuid?.() ? found : undefined;
-}
-
-/** Writes the id of this process to a file, unless a living one has. If the holder has ended, two processes may both succeed. */
-function claim(file: string): boolean {
-  const holder = textOf(file);
-  // Since the first read, the holder may have released the file, and another step claimed it.
-  if (isAlive(Number(holder)) || textOf(file) !== holder) return false;
-  // Both calls create the file with its content. A link fails if the name is taken.
-  const place = holder === "" ? fs.linkSync : fs.renameSync;
-  const draft = path.join(path.dirname(file), `.${process.pid}`);
-  const isMine = succeeds(() => (fs.writeFileSync(draft, `${process.pid}\n`), place(draft, file)));
-  fs.rmSync(draft, { force: true });
-  return isMine;
-}
-
-function holderOf(file: string): number {
-  return Number(textOf(file));
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { progress } from "../../terminal/print";
-import { isAlive } from "../../terraform/interrupted-terraform";
+import { isAlive } from "../../system/is-alive";
 import type { Outcome } from "../ssh/machine";
 import { report } from "./report";
 import { terraformPid } from "./terraform-run";

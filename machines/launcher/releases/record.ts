@@ -133,7 +133,10 @@ export async function recordDigest(host: Host, name: string, tag: string, digest
 }
 
 /** Adds what was not known yet to the recorded versions. */
-export function amend(host: Host, news: (task: ReleasedTask) => Partial<ReleasedTask> | false): Promise<void> {
+export function amend(
+  host: Host,
+  news: (task: ReleasedTask) => Partial<ReleasedTask> | false,
+): Promise<void> {
   const amended = <Task extends ReleasedTask>(task: Task): Task => ({ ...task, ...news(task) });
   return changeHistory(host, (history) => ({
     ...history,
@@ -151,7 +154,10 @@ function record(
     const { detail, ...content } = contentFor(history);
     const serving = servingAt(history);
     const isUpdate = ({ name, hash }: ReleasedTask): boolean =>
-      changesVersions(content) && hash !== undefined && hash !== serving.get(name)?.hash && !isJob(host, name);
+      changesVersions(content) &&
+      hash !== undefined &&
+      hash !== serving.get(name)?.hash &&
+      !isJob(host, name);
     const tasks = content.tasks.map((task) => (isUpdate(task) ? { ...task, servedAt: null } : task));
     const part: Release = { ...by, time: now(host), ...content, tasks, detail: detail && plainLine(detail) };
     const isKnown = history.releases.some(({ id }) => id === by.id);

@@ -18,7 +18,8 @@ export function servingPart(launcher: Launcher): Part {
   /** Undefined if it does not serve yet. A one-time step counts once it has completed. */
   function startOf({ name, hash }: LiveTask): number | undefined {
     const [now, { CHECKED_SEC, STABLE_SEC }] = [host.clock.now(), host.periods];
-    if (launcher.services.get(name)?.installed.some((one) => one.hash === hash && hasCompleted(one))) return now;
+    if (launcher.services.get(name)?.installed.some((one) => one.hash === hash && hasCompleted(one)))
+      return now;
     return launcher.view.tasks.find(
       (task) =>
         task.service === name &&

@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import { Seat } from "../../../../client/cluster/ssh/run-sharing";
-import { isAlive } from "../../../../client/terraform/interrupted-terraform";
+import { isAlive } from "../../../../client/system/is-alive";
 
-jest.mock("../../../../client/terraform/interrupted-terraform", () => ({ isAlive: jest.fn() }));
+jest.mock("../../../../client/system/is-alive", () => ({ isAlive: jest.fn() }));
 jest.mock("node:fs", () => {
   const real = jest.requireActual<typeof fs>("node:fs");
   return { ...real, writeFileSync: jest.fn(real.writeFileSync) };
@@ -13,7 +13,13 @@ const TURN = `${FOLDER}/build.turn`;
 const [RIVAL, ENDED] = [1, 2];
 
 let seat: Seat;
-const holder = async (): Promise<number> => Number(fs.readFileSync(TURN, "utf8"));
+const holder = async (): Promise<number> => Number(fs.readdirSync(TURN).join());
+
+function giveTurn(pid: number): void {
+  fs.rmSync(TURN, { recursive: true, force: true });
+  fs.mkdirSync(TURN);
+  fs.appendFileSync(`${TURN}/${pid}`, "");
+}
 
 beforeEach(() => {
   jest.mocked(isAlive).mockImplementation((pid) => pid === RIVAL);
@@ -27,32 +33,31 @@ async function expectWait(): Promise<void> {
   const turn = seat.inTurn("build", holder);
 
   expect(await holder()).toBe(RIVAL);
-  fs.rmSync(TURN);
+  fs.rmSync(`${TURN}/${RIVAL}`);
   expect(await turn).toBe(process.pid);
 }
 
 it("a step takes over the turn of one that was killed", async () => {
-  fs.writeFileSync(TURN, `${ENDED}\n`);
+  giveTurn(ENDED);
 
   expect(await seat.inTurn("build", holder)).toBe(process.pid);
 });
 
-it.each([
-  ["was free", undefined],
-  ["belonged to a step that has ended", ENDED],
-])("a step waits if another has just taken the turn that %s", async (_, before) => {
-  if (before !== undefined) fs.writeFileSync(TURN, `${before}\n`);
-  // The rival comes between this step's look at the file and its claim.
-  jest.mocked(isAlive).mockImplementationOnce(() => (fs.writeFileSync(TURN, `${RIVAL}\n`), false));
+it("a step waits if another takes over first, just after this one has found that the holder has ended", async () => {
+  giveTurn(ENDED);
+  jest.mocked(isAlive).mockImplementationOnce(() => (giveTurn(RIVAL), false));
 
   await expectWait();
 });
 
-it("a step waits if another takes the free turn while it prepares its claim", async () => {
-  const { writeFileSync } = jest.requireActual<typeof fs>("node:fs");
-  jest.mocked(fs.writeFileSync).mockImplementationOnce((...args) => {
-    writeFileSync(TURN, `${RIVAL}\n`);
-    writeFileSync(...args);
+it.each([
+  ["was free", undefined],
+  ["belonged to a step that was killed", ENDED],
+])("a step waits if another takes the turn that %s while it prepares its claim", async (_, before) => {
+  if (before !== undefined) giveTurn(before);
+  jest.mocked(fs.writeFileSync).mockImplementationOnce((file) => {
+    giveTurn(RIVAL);
+    fs.appendFileSync(file, "");
   });
 
   await expectWait();
