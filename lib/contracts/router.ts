@@ -21,6 +21,9 @@ export const MAYBE_GRPC_HEADER = "x-maybe-grpc";
 /** The most proxies in a row that a router passes over to find the client. */
 export const MOST_PROXIES = 8;
 
+/** The most rate limits of a route. HAProxy has three counters for each request. */
+export const MOST_LIMITS = 3;
+
 /** A client may send this many times more CORS preflights than a limit allows requests. */
 export const PREFLIGHT_FACTOR = 10;
 

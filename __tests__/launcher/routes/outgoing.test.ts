@@ -6,16 +6,13 @@ import { amendmentFile } from "../../../machines/launcher/model/amendment";
 import { widenRoutes } from "../../../machines/launcher/scaling/apply";
 import { definitionOf, masterState, specOf } from "../support/mesos-state";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
-import {
-  markOutgoing,
-  offerRoutes,
-  outgoingServices,
-} from "../../../machines/launcher/commands/services/outgoing";
+import { markOutgoing, outgoingServices } from "../../../machines/launcher/commands/services/outgoing";
 import { installRoutes, routeLines } from "../../../machines/launcher/routes/service-routes";
+import { offerRoutes, takeRoutes } from "../../../machines/launcher/routes/versions";
 import { routed, RoutedHost } from "./routed-host";
 
 const [SHOP, ADMIN] = ["/", "/admin"].map((path) => ({ host: "shop.example", path }));
-const PORT = { protocol: "tcp", port: 5432 };
+const PORT = { protocol: "tcp", port: 5432, cidrs: ["0.0.0.0/0"] };
 const lineOf = (name: string, served: object): string => `${name} ${JSON.stringify(served)}`;
 const OLD = lineOf("web", { routes: [SHOP, ADMIN], ports: [PORT] });
 
@@ -35,7 +32,7 @@ it.each([
   await offerRoutes(host, "front", lineOf("front", own));
   expect(routeLines(host)).toEqual([OLD]);
 
-  await host.request("take-routes", { name: "front" });
+  await takeRoutes(host, "front");
 
   expect(routeLines(host).sort()).toEqual([lineOf("front", own), lineOf("web", rest)]);
 });
@@ -78,29 +75,9 @@ describe("a service that waits for the routes", () => {
 
   it("has places in them for the replicas that it has gained meanwhile", async () => {
     await widenRoutes(host, "front", 7);
-    await host.request("take-routes", { name: "front" });
+    await takeRoutes(host, "front");
 
     expect(routeLines(host)).toContain(lineOf("front", { routes: [SHOP], copies: 7 }));
-  });
-
-  it("is reported to the deploy, which must move them", async () => {
-    const line = { code: 0, stdout: NEW, stderr: "" };
-    host.processes.run = async () => line;
-    const spec = { ...specOf(), name: "front", replicas: 1, routing: { routes: [] } } as TaskSpec;
-    const install = async (generation: number) =>
-      (await host.request("install-service", { name: "front", generation, upload: { spec } })).result
-        .awaitsRoutes;
-
-    expect(await install(20260101000000)).toBe(true);
-    const application = { name: "shop", deploy: "1", versions: { front: "1" } };
-    await host.request("begin-step", { application });
-    await host.request("defer-wait", { name: "front", limitSec: 60, application: "shop" });
-    expect((await host.request("begin-step", { application })).result.pending).toMatchObject([
-      { awaitsRoutes: true },
-    ]);
-
-    await host.request("take-routes", { name: "front" });
-    expect(await install(20260102000000)).toBe(false);
   });
 
   it("goes on waiting after the last step of another stack", async () => {
@@ -152,7 +129,7 @@ describe("a new master with the records of the old one", () => {
     });
     const params = { name: "front", generation: 20260102000000, owner, upload: { spec } };
 
-    expect((await fresh.request("install-service", params)).result).toMatchObject({ awaitsRoutes: true });
+    await fresh.request("install-service", params);
     expect(routeLines(fresh)).toEqual([OLD]);
     expect(fresh.files.read(handOverFile(fresh, "web"))).not.toContain("shop.example");
 

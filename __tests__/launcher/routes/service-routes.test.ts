@@ -2,6 +2,7 @@ import type { Uncertified } from "../../../lib/contracts/router";
 import { askLeader } from "../../../machines/launcher/feed/ask-leader";
 import { installRoutes, prepareRoutes } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState, specOf } from "../support/mesos-state";
+import { takenRoutes } from "../../../machines/launcher/routes/versions";
 import { AWAIT_ROUTES } from "./awaited-routes";
 import { RoutedHost } from "./routed-host";
 
@@ -15,11 +16,12 @@ beforeEach(() => (host = new RoutedHost()));
 
 describe("the routes of an upload", () => {
   const spec = specOf({ replicas: 2, routing: { routes: [], secretsHash: "12345" } });
-  const prepare = () => prepareRoutes(host, "web", { spec, secrets: { KEY: "SECRET" } });
+  const taken = () => takenRoutes(host, ["web"]);
+  const prepare = () => prepareRoutes(host, "web", { spec, secrets: { KEY: "SECRET" } }, taken);
   const port80 = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 80, end: 80 }] } } as const;
 
   it("are none if its spec has none", async () => {
-    expect(await prepareRoutes(host, "web", { spec: specOf() })).toBeUndefined();
+    expect(await prepareRoutes(host, "web", { spec: specOf() }, taken)).toBeUndefined();
   });
 
   it("go to the router in private files, with the routes of the other services", async () => {
@@ -36,7 +38,14 @@ describe("the routes of an upload", () => {
     };
 
     expect(await prepare()).toBe("web NEW");
-    expect(seen).toEqual(["web", '{"copies":2,"routes":[]}', 0o600, '{"KEY":"SECRET"}', 0o600, "api {}\n"]);
+    expect(seen).toEqual([
+      "web",
+      '{"copies":2,"routes":[]}',
+      0o600,
+      '{"KEY":"SECRET"}',
+      0o600,
+      'api {"routes":[]}\n',
+    ]);
     expect([...host.files.texts.values()]).not.toContain('{"KEY":"SECRET"}');
   });
 

@@ -1,7 +1,8 @@
 import { generationAt } from "../../../lib/contracts/generation";
 import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
-import { markOutgoing, offerRoutes } from "../../../machines/launcher/commands/services/outgoing";
+import { markOutgoing } from "../../../machines/launcher/commands/services/outgoing";
+import { offerRoutes } from "../../../machines/launcher/routes/versions";
 import { stopService } from "../../../machines/launcher/commands/services/stop-service";
 import type { Launcher } from "../../../machines/launcher/daemon/part";
 import type { TopicWriter } from "../../../machines/launcher/feed/broadcast";

@@ -110,6 +110,11 @@ export class HostProcess extends Process {
     return release;
   }
 
+  /** It accepts all routes as they are. */
+  private acceptRoutes([name, file = ""]: readonly string[]): Finished {
+    return { code: 0, stdout: `${name} ${this.disk.read(file)}`, stderr: "" };
+  }
+
   private processes(clock: Clock): Processes {
     const { machine } = this;
     const handleOf = (process: Process) => ({
@@ -117,7 +122,14 @@ export class HostProcess extends Process {
       kill: () => void (this.isAlive && machine.world.after(0.001, () => process.kill())),
     });
     return {
-      run: (program, args) => clock.sleep(0.01).then(() => resultOf(program, args, machine.now())),
+      run: (program, args) =>
+        clock
+          .sleep(0.01)
+          .then(() =>
+            program.endsWith("/accept-routes")
+              ? this.acceptRoutes(args)
+              : resultOf(program, args, machine.now()),
+          ),
       start: (program, args, _, to) => {
         if (program !== "mesos-execute") throw new Error(`the simulation cannot start ${program}`);
         return handleOf(this.isAlive ? new MesosExecute(this.cluster, this, this.disk, args, to) : this);

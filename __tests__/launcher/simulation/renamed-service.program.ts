@@ -1,8 +1,5 @@
 /** A deploy removes `web` and adds `front`, in simulated time. */
-import { type Ask, Masters } from "../../../client/cluster/launcher/masters";
-import type { Launchers } from "../../../client/cluster/steps/deploy/launchers";
-import { endUpdate, startService } from "../../../client/cluster/steps/deploy/tasks";
-import { runStep } from "../support/launchers";
+import { startService } from "../../../client/cluster/steps/deploy/tasks";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";
 
@@ -83,48 +80,3 @@ it("a service stops at once if the deploy adds none", () =>
 
     expect(story.running).toEqual(["api-1:good-0"]);
   }));
-
-describe("a new service whose step waits only for its start", () => {
-  const application = { name: "shop", deploy: "1", versions: { front: "1" } };
-
-  /** Runs its step and the last one against a master that has routes for it. Returns whether it has them after each. */
-  async function hasRoutesAfterSteps(becomesHealthy: boolean): Promise<boolean[]> {
-    let [hasRoutes, isDeferred] = [false, false];
-    const ask = async (_: string, request: string, { isStartEnough }: { isStartEnough?: boolean }) => {
-      hasRoutes ||= request === "take-routes";
-      isDeferred ||= request === "defer-wait";
-      const pending = isDeferred
-        ? [{ name: "front", limitSec: 100, why: "deferred", awaitsRoutes: true }]
-        : [];
-      if (request !== "await-update") return { isLeading: true, awaitsRoutes: true, pending };
-      if (isStartEnough) return { outcome: "started", text: "" };
-      return becomesHealthy ? { outcome: "running" } : { outcome: "failed", reason: "it is not healthy" };
-    };
-    const after = async (step: (launchers: Launchers) => Promise<void>): Promise<boolean> => {
-      await runStep(
-        new Masters(["master"], ask as Ask),
-        { now: () => 0, sleep: async () => undefined },
-        step,
-      );
-      return hasRoutes;
-    };
-    const service = {
-      name: "front",
-      upload: { spec: serviceUpload({ ...WEB, name: "front" }) },
-      limitSec: 100,
-      application: { ...application, awaited: [], started: ["front"] },
-    };
-    return [
-      await after((launchers) => startService(launchers, { ...service, owner })),
-      await after((launchers) => endUpdate(launchers, application)),
-    ];
-  }
-
-  it("gets the routes once it is healthy", async () => {
-    expect(await hasRoutesAfterSteps(true)).toEqual([false, true]);
-  });
-
-  it("leaves them to the old one if it fails", async () => {
-    expect(await hasRoutesAfterSteps(false)).toEqual([false, false]);
-  });
-});

@@ -41,11 +41,10 @@ export interface DeployRequests {
     };
     result: undefined;
   };
-  /** Replicas that run as declared continue. The launcher updates the others one after another. */
+  /** Replicas that run as declared continue. The launcher updates the others one after another, and moves the routes. */
   "install-service": {
     params: Installation & ServiceOptions;
-    /** With `awaitsRoutes`, an outgoing service serves its routes until `take-routes`. */
-    result: { readonly isLeading: boolean; readonly awaitsRoutes: boolean };
+    result: { readonly isLeading: boolean };
   };
   /** A run of the old definition continues. */
   "install-job": { params: Installation & JobOptions; result: { readonly shortages: readonly string[] } };
@@ -85,8 +84,6 @@ export interface DeployRequests {
     };
     result: Release;
   };
-  /** Gives a healthy service the routes that an outgoing one has served so far. */
-  "take-routes": { params: { readonly name: string }; result: undefined };
   /** Stops and removes the outgoing services of a stack, or those of all. */
   "end-outgoing": { params: { readonly owner?: Owner }; result: undefined };
   /**
@@ -146,8 +143,6 @@ export interface Beginning {
 export interface PendingService extends ServiceWait {
   /** Whether the masters have repeated its update, or its own step has waited only for its start. */
   readonly why: "repeated" | "deferred";
-  /** Whether an outgoing service serves its routes until `take-routes`. */
-  readonly awaitsRoutes?: true;
 }
 
 /** The values of secrets in base64, by their names. */
@@ -205,13 +200,13 @@ export interface UpdateWait extends ServiceWait {
   readonly generation?: number;
   /** Whether other services wait only for its start, and may be needed for its health. */
   readonly isStartEnough?: boolean;
-  /** Whether the wait ends as `blocked` if a replica has no room while there are outgoing services. */
-  readonly reportsBlocks?: boolean;
 }
 
 /** A version of a service, with its secrets. */
 export interface Version {
   readonly definitions: readonly TaskInfo[];
+  /** Its routes and published ports as the masters store them, if they are known. */
+  readonly routes?: object;
   readonly archive?: string;
 }
 

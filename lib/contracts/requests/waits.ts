@@ -67,8 +67,8 @@ export type WaitEvent = { readonly text: string } & (
 export type WaitResult =
   /** With `left-down`, it stays stopped or failed, as it was before the master was replaced. */
   | { readonly outcome: "running" | "left-down" }
-  /** It runs and is not healthy yet, or it needs the room of outgoing services. Only a deploy asks for these. */
-  | { readonly outcome: "started" | "blocked"; readonly text: string }
+  /** It runs, and is not healthy yet. Only a deploy asks for this. */
+  | { readonly outcome: "started"; readonly text: string }
   /** With `unfinished`, the previous version would not help: a replica may be migrating data, a router is late, or another deploy has won. */
   | {
       readonly outcome: "failed" | "unfinished";

@@ -27,7 +27,7 @@ import { dropFormerLinks } from "../commands/services/amend-services";
 import { pauseService, restartReplica, resumeService } from "../commands/services/by-hand";
 import { installService } from "../commands/services/install-service";
 import { nextGeneration } from "../commands/services/next-generation";
-import { endOutgoing, takeRoutes } from "../commands/services/outgoing";
+import { endOutgoing } from "../commands/services/outgoing";
 import { releaseService } from "../commands/services/release-service";
 import { holdSecrets } from "../commands/upload";
 import { handOver } from "../hand-over/command";
@@ -60,7 +60,6 @@ export const HANDLERS: Handlers<Requests> = {
     run: (context, { name }) => nextGeneration(context, requireName(name)),
   },
   "release-service": releaseService,
-  "take-routes": { run: (context, { name }) => takeRoutes(context, requireName(name)) },
   "uninstall-launcher": uninstallLauncher,
   ...RELEASE_HANDLERS,
   // waits

@@ -13,6 +13,7 @@ import { type Context, Failure } from "./command";
 import { dropJob, removeJobFiles } from "./jobs/remove-job";
 import { isOwn, type Kind, otherOwner, type Owner, readClaims } from "./owners";
 import {
+  awaitedRoutesFile,
   isJob,
   pausedFile,
   previousFile,
@@ -57,7 +58,7 @@ export async function giveUpService(context: Context, name: string, owner: Owner
 export async function clearService(context: Context, name: string): Promise<void> {
   const service = readService(context, name);
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
-  for (const fileOf of [previousFile, pausedFile, unstartedFile, scaleFile, updateFile])
+  for (const fileOf of [awaitedRoutesFile, previousFile, pausedFile, unstartedFile, scaleFile, updateFile])
     context.files.remove(fileOf(context, name));
   await installRoutes(context, name);
   await dropService(context, service);

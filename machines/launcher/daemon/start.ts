@@ -16,6 +16,7 @@ import { ProtectionPublisher } from "../protection/publisher";
 import { servingPart } from "../releases/serving";
 import { SharedRemovals } from "../removals/keeper";
 import { RoutesPublisher } from "../routes/publisher";
+import { RoutesWatch } from "../routes/watch";
 import { Autoscaler } from "../scaling/autoscaler";
 import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
@@ -54,6 +55,7 @@ export function startLauncher(host: Host): LauncherClient {
     services,
     jobs,
     new AbandonedDrains(launcher, context),
+    new RoutesWatch(launcher, context),
     new RoutesPublisher(launcher, routes),
     new TrafficRules(launcher, routes),
     namesPart(launcher, network),

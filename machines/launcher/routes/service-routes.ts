@@ -31,23 +31,26 @@ export function routesIn({ files, paths }: Host, lines: readonly string[]): Rout
   return orderedRoutes(services, readRouterSettings(files, paths.routerSettings));
 }
 
-/** The routes of all services, or of all but some. Damaged ones are left out: routers keep those of a service that still has replicas. */
-export function routeLines(host: Host, except: readonly string[] = []): string[] {
-  return namesWith(host.files.list(host.paths.tasks), ".routes")
-    .filter((name) => !except.includes(name) && !isDamaged(host, routesFile(host, name)))
-    .flatMap((name) => host.files.read(routesFile(host, name))?.trimEnd() ?? []);
+/** The services with routes. Damaged ones are left out: routers keep those of a service that still has replicas. */
+export function routedNames(host: Host): string[] {
+  const names = namesWith(host.files.list(host.paths.tasks), ".routes");
+  return names.filter((name) => !isDamaged(host, routesFile(host, name)));
+}
+
+export function routeLines(host: Host): string[] {
+  return routedNames(host).flatMap((name) => host.files.read(routesFile(host, name))?.trimEnd() ?? []);
 }
 
 /**
  * The line for the routes of an upload, or undefined if it has none. Fails if they cannot work. It changes nothing.
  *
- * @param leaving services whose routes it may take
+ * @param taken gives the lines of the routes that other services keep
  */
 export async function prepareRoutes(
   host: Host,
   name: string,
   upload: Upload,
-  leaving: readonly string[] = [],
+  taken: () => readonly string[],
 ): Promise<string | undefined> {
   if (upload.spec.routing === undefined) return undefined;
   if (routerSecret(host) === undefined)
@@ -59,7 +62,7 @@ export async function prepareRoutes(
     throw new Failure(
       `${name} has routes, but the task ${other} has port 80 in 'hostPorts'; give it a route instead`,
     );
-  return acceptRoutes(host, name, upload, leaving);
+  return acceptRoutes(host, name, upload, taken());
 }
 
 function otherServiceOnPort80(host: Host, name: string): string | undefined {
@@ -77,7 +80,7 @@ async function acceptRoutes(
   host: Host,
   name: string,
   upload: Upload,
-  leaving: readonly string[],
+  taken: readonly string[],
 ): Promise<string> {
   const { files, paths, processes } = host;
   const { replicas, routing } = upload.spec;
@@ -90,7 +93,7 @@ async function acceptRoutes(
     const { code, stdout, stderr } = await processes.run(
       `${paths.router}/bin/accept-routes`,
       [name, `${folder}/routes`, `${folder}/secrets`],
-      { input: `${routeLines(host, [name, ...leaving]).join("\n")}\n` },
+      { input: `${taken.join("\n")}\n` },
     );
     const said = stderr.trimEnd();
     if (code !== 0) throw new Failure(said || `${name}: the router's accept-routes exits with ${code}`);

@@ -1,11 +1,11 @@
 import type { UpdateWait } from "../../../lib/contracts/requests/deploys";
 import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
 import type { View } from "../../runtime/model/view";
-import type { Host } from "../../runtime/system/ports";
-import { changing, Failure } from "../commands/command";
-import { outgoingServices } from "../commands/services/outgoing";
+import { changing, type Context, Failure } from "../commands/command";
+import { endOutgoing, outgoingServices } from "../commands/services/outgoing";
 import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
-import type { Service, Wanted } from "../model/declared";
+import { readService, type Service, type Wanted } from "../model/declared";
+import { awaitedRoutes, takeRoutes } from "../routes/versions";
 import { readRecord } from "../model/record";
 import { hasRoom } from "../model/room";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
@@ -18,7 +18,7 @@ const CRAMPED_SEC = 3;
 /** Ends a wait before the service runs. Any other `Failure` counts as `failed`. */
 export class WaitEnd extends Failure {
   constructor(
-    public readonly outcome: "started" | "blocked" | "failed" | "unfinished",
+    public readonly outcome: "started" | "failed" | "unfinished",
     message: string,
     public readonly report?: ReplicaReport,
     public readonly isRefused?: true,
@@ -34,7 +34,7 @@ export class AwaitedUpdate {
 
   /** @param service as it was when the wait began */
   constructor(
-    private readonly host: Host,
+    private readonly host: Context,
     private readonly service: Service,
     private readonly wait: UpdateWait,
   ) {
@@ -96,20 +96,18 @@ export class AwaitedUpdate {
     );
   }
 
-  /** @throws WaitEnd if one of these replicas has lacked room for a while, which outgoing services may have */
-  public leaveIfBlocked({ agents }: View, absent: readonly Wanted[]): void {
+  /** Ends the outgoing services if one of these replicas has lacked room for a while. The other masters follow that removal. */
+  public async makeRoom({ agents }: View, absent: readonly Wanted[]): Promise<void> {
     const { host } = this;
-    if (!this.wait.reportsBlocks || outgoingServices(host).length === 0) return;
+    if (this.wait.generation === undefined || outgoingServices(host).length === 0) return;
     const isCramped = this.service.installed.some(
       ({ id, resources }) =>
         absent.some((one) => one.id === id) && !agents.some((agent) => hasRoom(agent, resources)),
     );
     this.crampedAt = isCramped ? (this.crampedAt ?? host.clock.elapsed()) : undefined;
-    if (this.crampedAt !== undefined && host.clock.elapsed() - this.crampedAt >= CRAMPED_SEC)
-      throw new WaitEnd(
-        "blocked",
-        `${this.service.name} has no room, so the services that this deploy removes stop now`,
-      );
+    if (this.crampedAt === undefined || host.clock.elapsed() - this.crampedAt < CRAMPED_SEC) return;
+    host.log(`${this.service.name} has no room, so the services that this deploy removes stop now`);
+    await endOutgoing(host);
   }
 
   /** No later step could undo an upload. */
@@ -119,13 +117,18 @@ export class AwaitedUpdate {
     return this.update.before[0]?.spec?.uploads !== definition?.spec?.uploads;
   }
 
-  /** A deploy may report success a few seconds before the launcher forgets the previous version. */
+  /** The version is proven, and gets its routes. A deploy may report that a few seconds before the launcher forgets the previous one. */
   public async confirm(): Promise<void> {
     const { host, service } = this;
-    if (this.update === undefined || !host.files.exists(previousFile(host, service.name))) return;
-    await changing(host, service.name, async () => {
+    const { name, wanted } = service;
+    const hasPrevious = this.update !== undefined && host.files.exists(previousFile(host, name));
+    if (!hasPrevious && awaitedRoutes(host, name) === undefined) return;
+    await changing(host, name, async () => {
       const update = currentUpdate(host, service);
-      if (update !== undefined) writeUpdate(host, service.name, { ...update, isConfirmed: true });
+      if (hasPrevious && update !== undefined) writeUpdate(host, name, { ...update, isConfirmed: true });
+      const current = readService(host, name);
+      if (current.wanted[0]?.hash === wanted[0]?.hash && current.scale?.replicas !== 0)
+        await takeRoutes(host, name);
     });
   }
 }

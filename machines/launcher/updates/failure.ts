@@ -42,7 +42,7 @@ async function judgeService(context: Context, failed: FailedUpdate): Promise<Ver
     if (last?.generation !== generation || !last.failure || isChangedAfter(service, generation + 1))
       return { ...common, kind: "overtaken" };
     const archive = readArchive(context, name, definitions[0]);
-    return { ...common, kind: "returns", version: { definitions, archive } };
+    return { ...common, kind: "returns", version: { definitions, archive, routes: last.routes } };
   }
   const obstacle = await rollbackObstacle(context, service);
   if (obstacle !== undefined) return { ...common, kind: "stays", obstacle };

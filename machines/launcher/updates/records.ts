@@ -1,5 +1,6 @@
 /** The files with which masters undo an update: `tasks/NAME.update` for a service, and `updates/NAME` for an application. */
 import type { ApplicationDeploy } from "../../../lib/contracts/requests/deploys";
+import type { ServiceRoutes } from "../../runtime/feed/route-tables";
 import { parseJson, type TaskInfo } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 
@@ -8,6 +9,8 @@ export interface ServiceUpdate {
   readonly generation: number;
   /** The definitions that it has replaced. In an application, they stay until all services are updated. */
   readonly before: readonly TaskInfo[];
+  /** The routes and published ports of that version. */
+  readonly routes?: Partial<ServiceRoutes>;
   /** Whether this master has lost some of them. The rest still guard the data, but it returns only to a version from another master. */
   readonly isPart?: true;
   /** Whether this master has seen those serve. If not, it returns to them only after the leader, which the deploy may have reached first. */

@@ -9,7 +9,7 @@ import type { Handlers } from "../api/handler";
 import { changing, leadsNow, requireName } from "../commands/command";
 import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
 import { nextGeneration } from "../commands/services/next-generation";
-import { awaitedRoutesFile, pausedFile } from "../commands/services/service-files";
+import { pausedFile } from "../commands/services/service-files";
 import { readService } from "../model/declared";
 import { newestPin } from "../pins/current";
 import { recordRepetitions } from "../releases/record";
@@ -87,9 +87,8 @@ function pendingIn(host: Host, application: ApplicationDeploy): PendingService[]
   return Object.entries(application.versions).flatMap(([name, version]): PendingService[] => {
     if (host.files.exists(pausedFile(host, name))) return [];
     const [limitSec, update] = [deferred[name], readUpdate(host, name)];
-    const awaitsRoutes = host.files.exists(awaitedRoutesFile(host, name)) || undefined;
-    if (limitSec !== undefined) return [{ name, limitSec, why: "deferred", awaitsRoutes }];
+    if (limitSec !== undefined) return [{ name, limitSec, why: "deferred" }];
     const isRepeated = update?.isRepeated && update.version === version && update.cause === undefined;
-    return isRepeated ? [{ name, limitSec: update.limitSec, why: "repeated", awaitsRoutes }] : [];
+    return isRepeated ? [{ name, limitSec: update.limitSec, why: "repeated" }] : [];
   });
 }

@@ -11,6 +11,7 @@ import { isChangedAfter } from "../commands/services/wanted";
 import { isDamaged } from "../model/damage";
 import type { Service } from "../model/declared";
 import { readArchive, storeArchive } from "../model/task-files";
+import { returnRoutes } from "../routes/versions";
 import { recordUndo } from "../releases/record";
 import { writeUpdate } from "./records";
 import { currentUpdate, repeatable, wantedDefinitions, writesToVolume } from "./service";
@@ -40,7 +41,7 @@ export function previousVersion(host: Host, service: Service, generation: number
   const hash = wanted.find(({ number }) => number === 1)?.hash ?? "none";
   if (definitions.length === 0 || definitions.some((one) => labelOf(one, "definition") === hash))
     return undefined;
-  return { definitions, archive: readArchive(host, name, definitions[0]) };
+  return { definitions, archive: readArchive(host, name, definitions[0]), routes: update?.routes };
 }
 
 /**
@@ -51,7 +52,7 @@ export function previousVersion(host: Host, service: Service, generation: number
 export async function returnTo(
   context: Context,
   service: Service,
-  { definitions, archive }: Version,
+  { definitions, archive, routes }: Version,
   generation: number,
   failure = DOES_NOT_START,
 ): Promise<boolean> {
@@ -66,6 +67,7 @@ export async function returnTo(
     writeUpdate(context, name, { failure, ...update, cause: DOES_NOT_START, undone });
   }
   await noteOutcome(context, service, definitions[0]);
+  if (!isChangedAfter(service, generation)) await returnRoutes(context, name, routes);
   await switchTo(context, service, definitions, generation + 1);
   await recordUndo(context, name, generation, DOES_NOT_START);
   return !service.isPaused;

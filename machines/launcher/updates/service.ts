@@ -9,6 +9,7 @@ import { previousFile } from "../commands/services/service-files";
 import { switchTo } from "../commands/services/switch-to";
 import { isDamaged } from "../model/damage";
 import { readDefinition, readService, type Service } from "../model/declared";
+import { returnRoutes, servedRoutes } from "../routes/versions";
 import { recordUndo } from "../releases/record";
 import { readApplication, readUpdate, type ServiceUpdate, updateFile, writeUpdate } from "./records";
 
@@ -58,12 +59,13 @@ function versionBefore(
   host: Host,
   service: Service,
   hash = "",
-): Pick<ServiceUpdate, "before" | "hasServed" | "isPart"> {
+): Pick<ServiceUpdate, "before" | "hasServed" | "isPart" | "routes"> {
   const previous = isDamaged(host, previousFile(host, service.name)) ? [] : readPrevious(host, service.name);
   const hasServed = previous.length > 0;
   const before = hasServed ? previous : wantedDefinitions(host, service);
   if (labelOf(before[0], "definition") === hash) return { before: [], hasServed: false };
-  return hasServed || isWhole(service, before) ? { before, hasServed } : { before, hasServed, isPart: true };
+  const isPart = hasServed || isWhole(service, before) ? undefined : true;
+  return { before, hasServed, isPart, routes: servedRoutes(host, service.name) };
 }
 
 /** Whether these wanted definitions cover all replicas. A switch to fewer would remove the others. */
@@ -110,6 +112,7 @@ export async function undoUpdate(
   const undone = repeatable(context, service, update);
   writeUpdate(context, service.name, { ...update, cause, undone });
   if (!update.wasHealthy) await noteOutcome(context, service, update.before[0]);
+  await returnRoutes(context, service.name, update.routes);
   await switchTo(context, service, update.before, update.generation + 1);
   await recordUndo(context, service.name, update.generation, cause);
   return true;

@@ -69,6 +69,8 @@ export interface DeclaredRoute extends Pick<
   readonly pemId?: string;
   /** Whether Let's Encrypt would accept the host name. */
   readonly isPublic?: boolean;
+  /** Whether it only guards a part of another route until an update has succeeded. */
+  readonly isInterim?: true;
 }
 
 export interface DeclaredPort extends Omit<Forwarding, "cidrs" | "hosts"> {

@@ -84,9 +84,7 @@ export function orderedRoutes(services: readonly Service[], settings: RouterSett
       ...route,
       task,
       copies,
-      cidrs: route.hasDefaultCidrs
-        ? (settings.defaultCidrs ?? route.cidrs)
-        : (route.cidrs ?? settings.defaultCidrs),
+      cidrs: networksOf(route, settings),
       certificate: certificateOf(route, settings),
     })),
   );
@@ -95,6 +93,11 @@ export function orderedRoutes(services: readonly Service[], settings: RouterSett
     if (one.host === other.host) return other.path.length - one.path.length;
     return rank(one) < rank(other) ? -1 : 1;
   });
+}
+
+/** The only networks whose visitors pass a route, if it has any. */
+export function networksOf(route: DeclaredRoute, { defaultCidrs }: RouterSettings): DeclaredRoute["cidrs"] {
+  return route.hasDefaultCidrs ? (defaultCidrs ?? route.cidrs) : (route.cidrs ?? defaultCidrs);
 }
 
 function certificateOf(route: DeclaredRoute, settings: RouterSettings): Route["certificate"] {

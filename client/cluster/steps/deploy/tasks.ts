@@ -35,12 +35,9 @@ export async function startService(
   const answers = await update.begin({ isService: true });
   // This computer's clock may be wrong, so it has no say.
   const generation = Math.max(...answers.map((one) => one.generation ?? 0));
-  let awaitsRoutes = false;
   try {
     const params = { ...service, application: application?.name, generation, pin: newestPin(answers) };
-    const results = await launchers.all("install-service", params);
-    launchers.noteLeader(results);
-    awaitsRoutes = results.some((one) => one.awaitsRoutes);
+    launchers.noteLeader(await launchers.all("install-service", params));
   } catch (error) {
     // If a master has gone away, the others finish the update.
     if (!(error instanceof LauncherError) || error.isMissed || application === undefined || staysStopped)
@@ -53,17 +50,7 @@ export async function startService(
   const progress = new WaitProgress();
   const wait = { name, limitSec, generation, isStartEnough: update.needsOnlyStart(name) };
   const onEvent = (event: WaitEvent): void => launchers.report(progress.eventOf(event));
-  let result = await launchers.any("await-update", { ...wait, reportsBlocks: true }, { onEvent });
-  if (result.outcome === "blocked") {
-    launchers.report({ text: result.text });
-    await launchers.all("end-outgoing", {});
-    result = await launchers.any("await-update", wait, { onEvent });
-  }
-  // If it has only started, the step that waits for its health moves the routes.
-  if (awaitsRoutes && !("reason" in result) && result.outcome !== "started") {
-    await launchers.all("take-routes", { name });
-    result = await launchers.any("await-update", wait, { onEvent });
-  }
+  const result = await launchers.any("await-update", wait, { onEvent });
   if ("reason" in result) return update.fail({ name, limitSec }, result);
   if (result.outcome === "left-down")
     launchers.report({

@@ -42,12 +42,7 @@ export class UpdateStep {
     const first = await ask();
     const all = first.flatMap((one) => one.pending);
     const pending = byName(all).filter((one) => application?.awaited.includes(one.name));
-    for (const service of pending) {
-      const isHealthy = await this.awaitPending(service);
-      if (!isHealthy || !all.some((one) => one.name === service.name && one.awaitsRoutes)) continue;
-      await launchers.all("take-routes", { name: service.name });
-      await this.awaitPending(service);
-    }
+    for (const service of pending) await this.awaitPending(service);
     // A wait outdates the generations.
     return pending.length > 0 && isService ? ask() : first;
   }
@@ -57,8 +52,7 @@ export class UpdateStep {
     return this.application?.started.includes(service) ?? false;
   }
 
-  /** @returns false if it has only started */
-  private async awaitPending({ name, limitSec, why }: PendingService): Promise<boolean> {
+  private async awaitPending({ name, limitSec, why }: PendingService): Promise<void> {
     const { launchers } = this;
     const isStartEnough = this.needsOnlyStart(name);
     const step = `waiting until ${name} ${isStartEnough ? "has started" : "is healthy"}`;
@@ -77,7 +71,7 @@ export class UpdateStep {
       { name, limitSec, isStartEnough },
       { onEvent, onLog: (line) => lines.push(line) },
     );
-    if (!("reason" in result)) return result.outcome !== "started";
+    if (!("reason" in result)) return;
     for (const text of lines) launchers.report({ text, isRoutine: true });
     return this.fail({ name, limitSec }, result);
   }

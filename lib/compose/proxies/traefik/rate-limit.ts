@@ -1,5 +1,6 @@
 /** Traefik's middleware `ratelimit`: https://doc.traefik.io/traefik/middlewares/http/ratelimit/ */
-import { LIMIT_RANGES, MOST_LIMITS } from "../../../mesos/workloads/task-properties/route-checks";
+import { MOST_LIMITS } from "../../../contracts/router";
+import { LIMIT_RANGES } from "../../../mesos/workloads/task-properties/route-checks";
 import type { RouteRateLimit } from "../../../mesos/workloads/task-properties/task-route";
 import { orRoutes, Refusal, type Setting, type Settings } from "../settings";
 

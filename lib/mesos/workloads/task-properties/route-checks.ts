@@ -1,5 +1,6 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
+import { MOST_LIMITS } from "../../../contracts/router";
 import { ValidationError } from "../../../errors";
 import { validateRouteNetworks } from "../../../network/cidr-checks";
 import { validateKind, validateKnownText } from "../../../private/property-kinds";
@@ -28,9 +29,6 @@ import {
 
 const MOST_ROUTES = 100;
 const MOST_METHODS = 20;
-
-/** HAProxy has three counters for a request. */
-export const MOST_LIMITS = 3;
 
 /** The ranges of a limit's numbers. */
 export const LIMIT_RANGES = { requests: [1, 1_000_000], periodSec: [1, 86_400] } as const;

@@ -11,6 +11,7 @@ import { readRecord, type TaskRecord } from "../../model/record";
 import { readScale } from "../../model/scale";
 import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
+import { wantedRoutes } from "../../routes/versions";
 import { eagerSecOf } from "../../services/check-retries";
 import { AwaitedUpdate, WaitEnd } from "../../updates/awaited";
 import { imageCheckText } from "../../updates/slow-start";
@@ -19,7 +20,7 @@ import { endFrameworks } from "../ending";
 import { shortages } from "../jobs/job-room";
 import { awaitRoutes } from "../routes/await-routes";
 import { takeProvenMark } from "../services/proven-mark";
-import { requireCurrent } from "../services/service-files";
+import { awaitedRoutesFile, requireCurrent } from "../services/service-files";
 import { isHopeless } from "./crash-loop";
 import { type Progress, progressOf, Stability, type Standing } from "./progress";
 import { lastEnd, missingImage, refusalOfImage, reportOn } from "./report";
@@ -46,9 +47,10 @@ const TOLD_FAILURES = 2;
 
 type Emit = (event: WaitEvent) => void;
 
-/** The state of certificates belongs to another user. */
+/** The state of certificates, and the records of a replaced master, belong to another user. */
 export function waitIsHosted(host: Host, { name }: ServiceWait): boolean {
-  return !host.files.exists(routesFile(host, name));
+  const isRouted = [routesFile, awaitedRoutesFile].some((fileOf) => host.files.exists(fileOf(host, name)));
+  return !isRouted && host.files.list(host.paths.handOver).length === 0;
 }
 
 /**
@@ -69,7 +71,7 @@ export async function awaitService(
     if (!(error instanceof Failure)) throw error;
     const { outcome, message, report, isRefused } =
       error instanceof WaitEnd ? error : new WaitEnd("failed", error.message);
-    return outcome === "started" || outcome === "blocked"
+    return outcome === "started"
       ? { outcome, text: message }
       : { outcome, reason: message, report, isRefused };
   }
@@ -92,7 +94,7 @@ async function untilServed(
   const stableSec = await new Wait(context, name, all, wait.limitSec, update, proven, emit).untilStarted(
     onLook,
   );
-  const isRouted = wanted.length > 0 && context.files.exists(routesFile(context, name));
+  const isRouted = wanted.length > 0 && wantedRoutes(context, name).routes !== undefined;
   if (stableSec !== undefined)
     emit({
       kind: "stable",
@@ -197,7 +199,7 @@ class Wait {
       );
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
-      this.update.leaveIfBlocked(
+      await this.update.makeRoom(
         view,
         lacking.filter(({ replica }) => lacks.get(replica)?.state === "absent"),
       );

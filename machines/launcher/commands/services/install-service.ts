@@ -15,6 +15,7 @@ import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
 import { recordInstallation } from "../../releases/record";
 import { prepareRoutes } from "../../routes/service-routes";
+import { offerRoutes, takenRoutes } from "../../routes/versions";
 import { widenRoutes } from "../../scaling/apply";
 import { installPolicy } from "../../scaling/commands";
 import { passesImageCheck } from "../../updates/image-checks";
@@ -26,7 +27,7 @@ import { noteOutcome } from "../images/failed-versions";
 import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
-import { offerRoutes, outgoingServices } from "./outgoing";
+import { outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
 import { awaitedRoutesFile, pausedFile, requireAmendment, unstartedFile } from "./service-files";
 import { kindOf } from "./stop-service";
@@ -52,8 +53,7 @@ export const installService: Handler<"install-service"> = {
       context.files.remove(handOverFile(context, name));
       await recordInstallation(context, name, params.by);
     });
-    const awaitsRoutes = context.files.exists(awaitedRoutesFile(context, name));
-    return { isLeading: await leadsNow(context), awaitsRoutes };
+    return { isLeading: await leadsNow(context) };
   },
 };
 
@@ -88,7 +88,9 @@ async function install(
   // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
   if (isUpdate(service, desired) && !options.staysStopped)
     requireNoFailure(context, name, options.application);
-  const routes = await prepareRoutes(context, name, upload, outgoingServices(context));
+  const routes = await prepareRoutes(context, name, upload, () =>
+    takenRoutes(context, [name, ...outgoingServices(context)]),
+  );
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
   dropFormerSharers(context, name, () => mountedVolumes(context, service));
@@ -96,6 +98,14 @@ async function install(
     await keepOldVersion(context, service, desired, declared, autoscaling !== undefined);
   const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
   noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
+  if (!options.staysStopped)
+    await offerRoutes(
+      context,
+      name,
+      routes,
+      desired[0]?.hash,
+      await mayServeOther(context, service, desired),
+    );
   installPin(context, name, pin);
   if (options.staysStopped && !service.isPaused)
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
@@ -112,7 +122,6 @@ async function install(
     return context.launcher.reload(name);
   }
   context.files.remove(unstartedFile(context, name));
-  await offerRoutes(context, name, routes);
   if (desired.length > replicas) await widenRoutes(context, name, desired.length);
   if (kept !== undefined && staysDown(kept, routes !== undefined)) {
     context.files.write(leftDownFile(context, name), `${generation}`);
@@ -163,6 +172,18 @@ async function keepOldVersion(
   const [served] = readPrevious(context, name);
   await noteOutcome(context, service, served, next);
   if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
+}
+
+/** Whether another version may get requests before this one is proven. A new master knows that only from the tasks. */
+async function mayServeOther(
+  { launcher, periods }: Context,
+  service: Service,
+  desired: readonly DesiredTask[],
+): Promise<boolean> {
+  if (isUpdate(service, desired) || service.hasPrevious) return true;
+  const hashes = new Set(desired.map(({ hash }) => hash));
+  const { tasks } = await launcher.view(periods.VIEW_SEC, service.name);
+  return tasks.some(({ isLive, isFill, hash }) => isLive && !isFill && !hashes.has(hash));
 }
 
 /** Whether the first replica gets another definition than the one that this host wants. */

@@ -3,22 +3,13 @@
  * has succeeded, or until its room is needed. `outgoing/NAME` marks it, for as long as no stack claims it again.
  */
 import type { Owner } from "../../../../lib/contracts/requests/deploys";
-import { portKey, routeKey } from "../../../../lib/contracts/router";
-import type { ServiceRoutes } from "../../../runtime/feed/route-tables";
 import type { Host } from "../../../runtime/system/ports";
 import { readHandOver } from "../../hand-over/files";
 import { readService } from "../../model/declared";
-import {
-  installRoutes,
-  parseRouting,
-  readRouting,
-  routesFile,
-  routingLine,
-} from "../../routes/service-routes";
-import { followRoutes } from "../../traffic/rules-file";
+import { awaitedRoutes, awaitingRoutes, rivalsFor, takeRoutes } from "../../routes/versions";
 import { changing, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
-import { awaitedRoutesFile, awaitingRoutes, outgoingFile, outgoingFolder, wantedFile } from "./service-files";
+import { outgoingFile, outgoingFolder, wantedFile } from "./service-files";
 import { stopServices } from "./stop-service";
 
 /** The stack that has left an outgoing service. A new master knows it only from the records of the old ones. */
@@ -71,55 +62,15 @@ export async function endOutgoing(context: Context, owner?: Owner): Promise<void
   const end = (name: string): Promise<void> =>
     changing(context, name, async () => (isMeant(name) ? stopServices(context, [name]) : undefined));
   for (const heir of heirsOf(context, outgoingServices(context).filter(isMeant)))
-    await takeRoutes(context, heir);
+    await changing(context, heir, () => takeRoutes(context, heir));
   await Promise.all(outgoingServices(context).map(end));
 }
 
-/** The services that wait for the routes of only these outgoing ones. If their deploy has failed, no step would give them those. */
+/** The new services that wait for the routes of only these ones. They get them when these end, even if their deploy has failed. */
 export function heirsOf(host: Host, ending: readonly string[]): string[] {
   return awaitingRoutes(host).filter((name) => {
-    const rivals = rivalsFor(host, name, host.files.read(awaitedRoutesFile(host, name)) ?? "");
-    return rivals.length > 0 && rivals.every((rival) => ending.includes(rival));
+    const rivals = rivalsFor(host, name, awaitedRoutes(host, name));
+    const isHeir = rivals.length > 0 && rivals.every((rival) => ending.includes(rival));
+    return isHeir && !readService(host, name).hasPrevious;
   });
-}
-
-/** Gives a service its routes, unless an outgoing one still serves one of them. */
-export async function offerRoutes(host: Host, name: string, line: string | undefined): Promise<void> {
-  await followRoutes(host, line);
-  if (line !== undefined && rivalsFor(host, name, line).length > 0)
-    return host.files.write(awaitedRoutesFile(host, name), line);
-  host.files.remove(awaitedRoutesFile(host, name));
-  await installRoutes(host, name, line);
-}
-
-/** Moves the routes for which a service has waited, in one change. */
-export function takeRoutes(host: Host, name: string): Promise<void> {
-  return changing(host, name, async () => {
-    const line = host.files.read(awaitedRoutesFile(host, name));
-    if (line === undefined) return;
-    await followRoutes(host, line);
-    const taken = keysOf(parseRouting(line));
-    for (const rival of rivalsFor(host, name, line)) {
-      const { routes = [], ports, ...rest } = readRouting(host, routesFile(host, rival)) ?? {};
-      const left = {
-        routes: routes.filter((one) => !taken.includes(routeKey(one))),
-        ports: ports?.filter((one) => !taken.includes(portKey(one))),
-      };
-      host.files.write(routesFile(host, rival), `${routingLine(rival, { ...rest, ...left })}\n`);
-    }
-    await installRoutes(host, name, line);
-    host.files.remove(awaitedRoutesFile(host, name));
-  });
-}
-
-function rivalsFor(host: Host, name: string, line: string): string[] {
-  const own = keysOf(parseRouting(line));
-  return outgoingServices(host).filter(
-    (other) =>
-      other !== name && keysOf(readRouting(host, routesFile(host, other))).some((key) => own.includes(key)),
-  );
-}
-
-function keysOf({ routes = [], ports = [] }: Partial<ServiceRoutes> = {}): string[] {
-  return [...routes.map(routeKey), ...ports.map(portKey)];
 }

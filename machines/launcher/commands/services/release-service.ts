@@ -3,11 +3,12 @@ import type { Release } from "../../../../lib/contracts/requests/deploys";
 import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
 import { recordRemoval } from "../../releases/record";
+import { takeRoutes } from "../../routes/versions";
 import { changing, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
 import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
 import { dropHeldSecrets } from "../upload";
-import { heirsOf, markOutgoing, mayLinger, takeRoutes } from "./outgoing";
+import { heirsOf, markOutgoing, mayLinger } from "./outgoing";
 import { outgoingFile } from "./service-files";
 import { kindOf, stopServices } from "./stop-service";
 
@@ -19,7 +20,7 @@ export const releaseService: Handler<"release-service"> = {
     const fate = await release(context, name, owner, plans);
     if (fate.keptFor === undefined) await recordRemoval(context, name, by);
     if (fate.keptFor === undefined && !fate.isOutgoing)
-      for (const heir of heirs) await takeRoutes(context, heir);
+      for (const heir of heirs) await changing(context, heir, () => takeRoutes(context, heir));
     return fate;
   },
 };

@@ -15,15 +15,10 @@ export const pausedFile = ({ paths }: Host, name: string): string => `${paths.ta
 export const unstartedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.unstarted`;
 export const outgoingFolder = ({ paths }: Host): string => `${paths.root}/outgoing`;
 export const outgoingFile = (host: Host, name: string): string => `${outgoingFolder(host)}/${name}`;
-/** The line with the routes that the service gets once it is healthy, because an outgoing one serves them until then. */
+/** See `routes/versions.ts`. */
 export const awaitedRoutesFile = ({ paths }: Host, name: string): string =>
   `${paths.tasks}/${name}.awaited-routes`;
 export const previousFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.previous`;
-
-/** The services that have an `awaitedRoutesFile`. */
-export function awaitingRoutes({ files, paths }: Host): string[] {
-  return files.list(paths.tasks).flatMap((file) => /^(.+)\.awaited-routes$/.exec(file)?.[1] ?? []);
-}
 
 /** The replicas of a service that have a `.wanted` file, even a damaged one. */
 export function wantedReplicas({ files, paths }: Host, name: string): string[] {

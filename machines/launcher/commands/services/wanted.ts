@@ -12,10 +12,10 @@ import {
   readService,
   type Service,
 } from "../../model/declared";
+import { offerRoutes } from "../../routes/versions";
 import { pruneArchives } from "../../model/task-files";
 import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";
-import { offerRoutes } from "./outgoing";
 import { readPrevious } from "./previous";
 import { definitionFile, pausedFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
 import { stopTasks } from "./stop-task";
