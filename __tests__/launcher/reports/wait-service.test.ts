@@ -40,7 +40,7 @@ describe("wait-service", () => {
     runs();
     writeCompletion(host, TASK, { task: TASK, framework: "F-1", agent: "A-1", holds: true, serial: 1 });
     expect((await wait(60)).code).toBe(0);
-    host.files.put(routesFile(host, "web"), "web {}\n");
+    host.files.put(routesFile(host, "web"), 'web {"routes":[]}\n');
 
     expect(await wait(60)).toMatchObject({
       code: 1,

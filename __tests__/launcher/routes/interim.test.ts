@@ -6,7 +6,8 @@ import type { DeclaredRoute } from "../../../machines/runtime/feed/route-tables"
 type Given = Partial<DeclaredRoute>;
 
 const [OFFICE, FLOOR] = ["192.0.2.0/24", "192.0.2.0/28"];
-const [SLOW, FAST] = [10, 1000].map((requests) => ({ requests, periodSec: 60 }));
+const SLOW = { requests: 10, periodSec: 60 };
+const FAST = { ...SLOW, requests: 1000 };
 const routeOf = (given: Given): DeclaredRoute => ({ path: "", port: 80, certificate: "none", ...given });
 
 /** The destination and the guards of each interim route. */

@@ -1,4 +1,3 @@
-import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { amendServices } from "../../../machines/launcher/commands/services/amend-services";
 import { unstartedFile } from "../../../machines/launcher/commands/services/service-files";
 import { handOverFile } from "../../../machines/launcher/hand-over/files";

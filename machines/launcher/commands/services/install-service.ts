@@ -88,9 +88,8 @@ async function install(
   // `--no-start` begins no deploy on the masters, so the failure that they know is that of an earlier one.
   if (isUpdate(service, desired) && !options.staysStopped)
     requireNoFailure(context, name, options.application);
-  const routes = await prepareRoutes(context, name, upload, () =>
-    takenRoutes(context, [name, ...outgoingServices(context)]),
-  );
+  const taken = () => takenRoutes(context, [name, ...outgoingServices(context)]);
+  const routes = await prepareRoutes(context, name, upload, taken);
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
   dropFormerSharers(context, name, () => mountedVolumes(context, service));
@@ -98,14 +97,7 @@ async function install(
     await keepOldVersion(context, service, desired, declared, autoscaling !== undefined);
   const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
   noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
-  if (!options.staysStopped)
-    await offerRoutes(
-      context,
-      name,
-      routes,
-      desired[0]?.hash,
-      await mayServeOther(context, service, desired),
-    );
+  if (!options.staysStopped) await offerVersion(context, service, desired, routes);
   installPin(context, name, pin);
   if (options.staysStopped && !service.isPaused)
     context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
@@ -115,12 +107,7 @@ async function install(
   if (autoscaling && !kept?.scale) await installPolicy(context, service, autoscaling, desired.length);
   logStopped(context, await installWanted(context, service, desired, generation));
   if (!autoscaling && !kept?.scale) writeScale(context, name, undefined);
-  if (options.staysStopped) {
-    // Its routes could take requests away from a service that runs.
-    context.files.write(unstartedFile(context, name), routes ?? "");
-    context.files.remove(awaitedRoutesFile(context, name));
-    return context.launcher.reload(name);
-  }
+  if (options.staysStopped) return leaveUnstarted(context, name, routes);
   context.files.remove(unstartedFile(context, name));
   if (desired.length > replicas) await widenRoutes(context, name, desired.length);
   if (kept !== undefined && staysDown(kept, routes !== undefined)) {
@@ -129,6 +116,13 @@ async function install(
   }
   const tasks = desired.map(({ task }) => task);
   await startTasks(context, name, tasks);
+}
+
+/** Its routes could take requests away from a service that runs, so they wait for its start. */
+function leaveUnstarted(context: Context, name: string, routes = ""): Promise<void> {
+  context.files.write(unstartedFile(context, name), routes);
+  context.files.remove(awaitedRoutesFile(context, name));
+  return context.launcher.reload(name);
 }
 
 /** The volumes of the versions that can still run. */
@@ -174,16 +168,24 @@ async function keepOldVersion(
   if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
 }
 
-/** Whether another version may get requests before this one is proven. A new master knows that only from the tasks. */
-async function mayServeOther(
-  { launcher, periods }: Context,
+/** Its routes wait if another version may still get requests. A new master knows that only from the tasks. */
+async function offerVersion(
+  context: Context,
   service: Service,
   desired: readonly DesiredTask[],
-): Promise<boolean> {
-  if (isUpdate(service, desired) || service.hasPrevious) return true;
+  routes: string | undefined,
+): Promise<void> {
+  const { name, hasPrevious } = service;
   const hashes = new Set(desired.map(({ hash }) => hash));
-  const { tasks } = await launcher.view(periods.VIEW_SEC, service.name);
-  return tasks.some(({ isLive, isFill, hash }) => isLive && !isFill && !hashes.has(hash));
+  const tasks = routes ? (await context.launcher.view(context.periods.VIEW_SEC, name)).tasks : [];
+  const hasOthers = tasks.some(({ isLive, isFill, hash }) => isLive && !isFill && !hashes.has(hash));
+  await offerRoutes(
+    context,
+    name,
+    routes,
+    desired[0]?.hash,
+    isUpdate(service, desired) || hasPrevious || hasOthers,
+  );
 }
 
 /** Whether the first replica gets another definition than the one that this host wants. */
