@@ -4,6 +4,12 @@ import type { EnvironmentsRecord } from "./environment-format";
 /** The log's folder on an agent. Each file is named after the time of its first line, in milliseconds. */
 export const LOG_FOLDER = "/var/lib/cdktf-mesos/router/requests";
 
+/** The file in that folder with a list of `Gap`s, the oldest first. */
+export const GAPS_FILE = "gaps.json";
+
+/** A period in which lines could not be written, in milliseconds since 1970. */
+export type Gap = readonly [since: number, until: number];
+
 /** The defaults of its limits on each agent. */
 export const [LOG_DAYS, LOG_MIB] = [7, 500];
 
@@ -117,6 +123,8 @@ export interface Found {
     /** The most frequent values of `top`. That of a release has its id, a blank and its commit. */
     readonly groups: readonly (readonly [value: string, counts: Counts])[];
   };
+  /** Those in the period of this answer. */
+  readonly gaps?: readonly Gap[];
   /** Only present if the agent has no log, as when it is turned off. */
   readonly isOff?: true;
 }

@@ -1,5 +1,6 @@
 /** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
 import { type Paths, pathsOf, sessionsSocket } from "../runtime/model/paths";
+import { refill } from "../runtime/system/reserve";
 import { HANDLERS } from "./api/handlers";
 import { oneRequest } from "./api/one-request";
 import { ApiSession } from "./api/session";
@@ -9,7 +10,7 @@ import { START_SEC } from "./commands/install/install-launcher";
 import { runCommand } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
 import { answersWithin, serveCommands, socketClient } from "./system/control-socket";
-import { nodeHost } from "./system/node-host";
+import { nodeHost, reserveOf } from "./system/node-host";
 import { feedSession, hostSessions } from "./system/sessions";
 
 async function serve(paths: Paths): Promise<void> {
@@ -17,6 +18,7 @@ async function serve(paths: Paths): Promise<void> {
   const host = await nodeHost(paths, log, (word) =>
     log(`etc/periods: ignoring ${JSON.stringify(word)}; write a known name and seconds, like TICK_SEC=5`),
   );
+  refill(reserveOf(paths));
   const launcher = startLauncher(host);
   serveCommands(host, launcher);
   hostSessions(sessionsSocket(paths), (peer) => new ApiSession(host, launcher, HANDLERS, peer));

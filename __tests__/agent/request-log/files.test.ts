@@ -2,8 +2,10 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, utimesSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FIELDS, type LoggedRequest, parseLine, type Query } from "../../../lib/contracts/request-log";
+import { gapRecorder } from "../../../machines/agent/request-log/gaps";
 import { listFiles, LogFiles, roomIn } from "../../../machines/agent/request-log/system/log-files";
 import { newLines, search } from "../../../machines/agent/request-log/system/search";
+import { nodeDisk } from "../../../machines/runtime/system/node-disk";
 
 const [MIB, START] = [2 ** 20, Date.UTC(2027, 0, 1)];
 let [folder, now, room] = ["", 0, 0];
@@ -136,4 +138,39 @@ describe("a search", () => {
   });
 
   it("reports a log that is turned off", () => expect(search(`${folder}/none`, {})).toEqual({ isOff: true }));
+});
+
+describe("the gaps of the log", () => {
+  function lose(seconds: number): void {
+    const recordGap = gapRecorder(nodeDisk, { now: () => now / 1000 }, folder, 2);
+    for (const end = now + seconds * 1000; now < end; now += 1000) recordGap();
+  }
+
+  it("are in each answer whose period they overlap, and continue over a restart", () => {
+    add({});
+    const since = now - 1000;
+    lose(30);
+    lose(30);
+    const gaps = [[since, now]];
+    now += 60_000;
+    add({});
+
+    const queries: Query[] = [{}, { tail: 2 }, { tail: 1 }, { since: now - 1000 }, { until: since }];
+    expect(queries.map((query) => search(folder, query).gaps)).toEqual([
+      gaps,
+      gaps,
+      undefined,
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it("stay few without forgetting a loss, and go with the lines of their time", () => {
+    for (let count = 0; count < 120; count++, now += 600_000) lose(1);
+    const gaps = search(folder, {}).gaps ?? [];
+    now += 3 * 86_400_000;
+    lose(1);
+
+    expect([gaps.length, gaps[0]?.[0], search(folder, {}).gaps?.length]).toEqual([100, START - 1000, 1]);
+  });
 });

@@ -64,6 +64,17 @@ describe("the command requests", () => {
     ]);
   });
 
+  it("names a gap in the log of an agent, and fails", async () => {
+    const [since, until] = [1_700_000_000, 1_700_000_600];
+
+    const lines = await requests("", [{ lines: [line(1)], gaps: [[since * 1000, until * 1000]] }]);
+
+    expect([lines.length, process.exitCode]).toEqual([1, 1]);
+    expect(warn).toHaveBeenCalledWith(
+      expect.stringContaining(`are missing from ${localTime(since)} until ${localTime(until)}`),
+    );
+  });
+
   it("sends its conditions, with the environment and without a token", async () => {
     const path = "/reset/9f86d081884c7d659a2f";
     await requests(

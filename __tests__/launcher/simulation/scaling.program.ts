@@ -1,4 +1,5 @@
 /** Scaling by hand and by load, on the model of Mesos that the seeds use. */
+import { reserveOf } from "../../../machines/launcher/system/node-host";
 import { seedsOr } from "../../support/seeds";
 import { HARMLESS } from "./faults";
 import { PATHS } from "./host-process";
@@ -29,6 +30,24 @@ async function deploy({ operator, world }: Story, spec: ServiceSpec): Promise<vo
   await operator.deploy(spec, false);
   await world.sleep(30);
 }
+
+test("on a full disk, only files of the reserve are needed to scale down and to stop, also over a reboot", () =>
+  Story.play(async (story) => {
+    await deploy(story, FIXED);
+    const { disk } = story.master;
+    const write = disk.write.bind(disk);
+    disk.write = (path, text, mode) => {
+      if (path.startsWith("/run") || reserveOf(PATHS).vital.test(path.replace(/\.\d+\.new$/, "")))
+        return write(path, text, mode);
+      throw new Error(`ENOSPC: ${path}`);
+    };
+
+    await scale(story, 1);
+    expect(story.running).toEqual(replicas(1));
+    await story.askAll("pause", { name: NAME });
+    await story.reboot(story.master);
+    expect(story.running).toEqual([]);
+  }));
 
 test("scaling by hand restarts nothing, also when the code takes the number over on a new master", () =>
   Story.play(async (story) => {

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { shownNames } from "../../../client/cluster/nodes";
 import { onHost } from "../../../client/cluster/ssh/run";
+import { localTime } from "../../../client/terminal/past-time";
 import { COMMAND, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { loaderCommand } from "../../../lib/contracts/program-loader";
@@ -9,7 +10,7 @@ import type { Found, Query } from "../../../lib/contracts/request-log";
 import { agentProgramFile } from "../cp/program";
 
 /**
- * Sends a query to all agents. One that fails is reported, and sets the exit code to 1.
+ * Sends a query to all agents. One that fails or has a gap in its log is reported, and sets the exit code to 1.
  *
  * @param first gets the first answers of all
  * @param later gets each further answer, after those
@@ -33,6 +34,13 @@ export async function askAgents(
     const answer = new Promise<Found | undefined>((resolve) => (settle = resolve));
     const onLine = (line: string): void => {
       const found = JSON.parse(line) as Found;
+      for (const [since, until] of found.gaps ?? []) {
+        const end = until > Date.now() ? "now" : localTime(until / 1000);
+        warn(
+          `requests of ${names.get(host)} are missing from ${localTime(since / 1000)} until ${end}: it could not write its log, as on a full disk`,
+        );
+        process.exitCode = 1;
+      }
       if (settle !== undefined) settle(found);
       else if (waiting !== undefined) waiting.push(found);
       else later(found);

@@ -74,7 +74,7 @@ Examples:
   $ npx ${COMMAND} requests web --follow
   $ npx ${COMMAND} requests --since 14:00 --until 14:10 --status 5xx
   $ npx ${COMMAND} requests --since 1h --path /login --top client
-${clusterHelp("all agents answered", "the requests of an agent are missing")}`;
+${clusterHelp("all agents answered", "the requests of an agent are missing, or its log has a gap in that period")}`;
 
 export const command: Command = new Command("requests")
   .description("Search or follow the routers' log of web requests, over all agents.")

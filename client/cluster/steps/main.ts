@@ -1,5 +1,6 @@
 /** Runs the step in the environment of a `local-exec` provisioner. `machines/bundle.js` builds it into one file in the stack's folder. */
 import { constants } from "node:os";
+import { withDiskAdvice } from "../../../lib/contracts/full-disk";
 import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
@@ -88,7 +89,7 @@ let hasEnded = false;
 process.once("beforeExit", () => hasEnded || process.exit(1));
 void main()
   .catch(({ message }: Error) => {
-    if (message) progress(message);
+    if (message) progress(withDiskAdvice(message));
     process.exitCode ||= 1;
     return message;
   })

@@ -4,6 +4,7 @@ import { SOURCES } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 import type { Follower } from "../follower";
 import type { Router } from "../routes/router";
+import { gapRecorder } from "./gaps";
 import { LogLines } from "./lines";
 import { LogFiles } from "./system/log-files";
 import { readPipe } from "./system/pipe";
@@ -17,6 +18,7 @@ export function keepRequestLog(router: Router): Follower & { stop(): void } {
   const folder = router.root + LOG_FOLDER;
   const { requestLog, requestLogDays: days = LOG_DAYS, requestLogMiB: mebibytes = LOG_MIB } = options;
   const [lines, files] = [new LogLines(), new LogFiles(folder, { days, mebibytes }, clock)];
+  const recordGap = gapRecorder(router.files, clock, folder, days);
   let lastProblem = "";
   let stop: (() => void) | undefined;
   let sources: Rows<string> | undefined;
@@ -26,16 +28,18 @@ export function keepRequestLog(router: Router): Follower & { stop(): void } {
     lastProblem = problem;
   };
   // A full or broken disk must not stop the router.
-  const guarded = (work: () => void): void => {
+  const guarded = (work: () => void): boolean => {
     try {
       work();
+      return true;
     } catch (error) {
       report((error as NodeJS.ErrnoException).code ?? (error as Error).message);
+      return false;
     }
   };
   const take = (sent: string): void => {
     const complete = lines.of(sent);
-    if (complete !== "") guarded(() => files.append(complete));
+    if (complete !== "" && !guarded(() => files.append(complete))) guarded(recordGap);
   };
   const maintain = (): void => {
     guarded(() => files.tidy());

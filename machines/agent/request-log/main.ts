@@ -1,6 +1,6 @@
 /** The agent's end of the command `requests`, which sends this program. Its last argument is a `Query` in base64. */
 import { type Found, LOG_FOLDER, type Query } from "../../../lib/contracts/request-log";
-import { newLines, search } from "./system/search";
+import { gapsIn, newLines, search } from "./system/search";
 
 const POLL_MS = 250;
 
@@ -16,10 +16,13 @@ function answer(query: Query): void {
   process.stdin.on("end", () => process.exit()).resume();
   // A line that was written during the search is in both.
   const sent = new Set(first.lines);
+  let lastGap = first.gaps?.at(-1)?.[0];
   const poll = (): void => {
     const lines = next().filter((line) => !sent.has(line));
+    const gaps = gapsIn(folder, Date.now())?.filter(([since]) => since !== lastGap) ?? [];
+    lastGap = gaps.at(-1)?.[0] ?? lastGap;
     const again = () => void setTimeout(poll, POLL_MS);
-    if (lines.length > 0) print({ lines }, again);
+    if (lines.length + gaps.length > 0) print({ lines, gaps }, again);
     else again();
   };
   poll();

@@ -7,11 +7,16 @@ import { nodeDisk } from "../../runtime/system/node-disk";
 import { nodeMesos } from "../../runtime/system/node-mesos";
 import { nodeNetwork } from "../../runtime/system/node-network";
 import { nodeProcesses } from "../../runtime/system/node-processes";
+import { withReserve } from "../../runtime/system/reserve";
 import type { Machine } from "../machine";
+import { routerPaths } from "../routes/paths";
 
 /** The real agent, with its files below `root`. */
 export function nodeMachine(root: string): Machine {
-  const files = durableFiles(nodeDisk, { run: `${root}/run/`, routes: `${root}/run/` });
+  // On a full disk, the router still saves its routes, blocks and maintenance, and the gaps in its log.
+  const vital = /\/router\/(?:tables|requests)\/[^/]+$/;
+  const reserve = { folder: `${routerPaths(root).lasting}/reserve`, vital, smallSpares: 16 };
+  const files = withReserve(durableFiles(nodeDisk, { run: `${root}/run/`, routes: `${root}/run/` }), reserve);
   const texts = ["node", "facts"].map((name) => files.read(`${root}/etc/cdktf-mesos/${name}.env`));
   const settings = parseSettings(texts.join("\n"));
   const masters = settings.MASTERS?.match(/\S+/g) ?? [];

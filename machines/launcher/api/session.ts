@@ -1,4 +1,5 @@
 import { FORMAT } from "../../../lib/contracts/format";
+import { withDiskAdvice } from "../../../lib/contracts/full-disk";
 import type { RequestName, Requests } from "../../../lib/contracts/requests";
 import type {
   CancelMessage,
@@ -69,7 +70,7 @@ export class ApiSession implements Session {
       this.send({ id, result });
     } catch (error) {
       const code = error instanceof Refusal ? error.reason : "failed";
-      this.send({ id, error: { code, message: (error as Error).message } });
+      this.send({ id, error: { code, message: withDiskAdvice((error as Error).message) } });
     }
   }
 

@@ -33,11 +33,11 @@ async function addLink(host: Host, assets: string, name: string, path: string): 
   for (let folder = assets; !files.exists(folder); folder = dirname(folder)) made.push(folder);
   try {
     files.makeFolder(assets, 0o755);
+    files.write(listOf(host), [...new Set([...madeOn(host), ...made])].map((one) => `${one}\n`).join(""));
   } catch (error) {
     host.log((error as Error).message);
     return false;
   }
-  files.write(listOf(host), [...new Set([...madeOn(host), ...made])].map((one) => `${one}\n`).join(""));
   const { code } = await host.processes.run("ln", ["--symbolic", "--force", "--no-dereference", path, link]);
   return code === 0;
 }

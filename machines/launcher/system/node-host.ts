@@ -9,6 +9,13 @@ import { nodeNetwork } from "../../runtime/system/node-network";
 import { nodeProcesses } from "../../runtime/system/node-processes";
 import { nodeWeb } from "../../runtime/system/node-web";
 import type { Host } from "../../runtime/system/ports";
+import { type Reserve, withReserve } from "../../runtime/system/reserve";
+
+/** People must be able to stop, scale, block and turn maintenance on while the disk is full, and the history must show it. */
+export function reserveOf({ root }: Paths): Reserve {
+  const vital = /\.(?:paused|scale)$|\/traffic-rules\.json$|\/releases\/\w+\.json$/;
+  return { folder: `${root}/reserve`, vital, smallSpares: 256 };
+}
 
 /** The real machine. `ignore` is called for each mistake in `etc/periods`. */
 export async function nodeHost(
@@ -16,7 +23,8 @@ export async function nodeHost(
   log: Host["log"],
   ignore?: (word: string) => void,
 ): Promise<Host> {
-  const machine = { files: durableFiles(nodeDisk, paths), paths, address: await ownAddress(paths) };
+  const files = withReserve(durableFiles(nodeDisk, paths), reserveOf(paths));
+  const machine = { files, paths, address: await ownAddress(paths) };
   const periods = parsePeriods(nodeDisk.read(`${paths.root}/etc/periods`), ignore);
   return {
     ...machine,

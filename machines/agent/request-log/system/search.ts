@@ -1,7 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
-import { attempt } from "../../../../lib/contracts/attempt";
-import type { Found, Query } from "../../../../lib/contracts/request-log";
+import { attempt, parsed } from "../../../../lib/contracts/attempt";
+import {
+  type Found,
+  type Gap,
+  GAPS_FILE,
+  parseLine,
+  type Query,
+} from "../../../../lib/contracts/request-log";
 import { patternsOf, testOf } from "../conditions";
 import { Line } from "../line";
 import { Summary } from "../summary";
@@ -28,7 +34,17 @@ export function search(folder: string, query: Query): Found {
       else lines.push(line.text);
     }
   }
-  return tail === undefined ? { summary: summary.result } : { lines: lines.reverse() };
+  // A gap before the oldest of the last lines hides none of them.
+  const oldest = lines.length === tail ? Date.parse(parseLine(lines.at(-1) ?? "")?.time ?? "") || 0 : 0;
+  const gaps = gapsIn(folder, Math.max(since, oldest), until);
+  return { ...(tail === undefined ? { summary: summary.result } : { lines: lines.reverse() }), gaps };
+}
+
+/** The gaps that overlap a period; undefined if there are none. */
+export function gapsIn(folder: string, since: number, until = Infinity): Gap[] | undefined {
+  const all = parsed<Gap[]>(attempt(() => readFileSync(`${folder}/${GAPS_FILE}`, "utf8")) ?? "") ?? [];
+  const gaps = all.filter(([begin, end]) => end > since && begin < until);
+  return gaps.length === 0 ? undefined : gaps;
 }
 
 /** grep sorts most lines out far sooner than we could read them. A file may be deleted at any time. */
