@@ -2,14 +2,16 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { HostCluster, type MesosClusterProps } from "../../lib";
+import { freePort } from "../support/free-port";
 import { testCluster, testNetwork } from "../support/stacks";
 import {
   describeTerraform,
   type Json,
+  runProgram,
   type StackFolder,
   type TerraformProject,
   terraformProject,
@@ -170,5 +172,69 @@ describeTerraform("a host of your own with an instanceId", () => {
 
     expect(await joins(hosts(name, "2"))).toEqual(["no-op", "no-op"]);
     expect(await joins(hosts(name, "3"))).toEqual(["delete,create", "delete,create"]);
+  });
+});
+
+describeTerraform("a cluster whose kind changes", () => {
+  withProject();
+  const REFUSAL = "A deployed HostCluster is a MesosCluster now, or the reverse";
+  let port: number;
+  beforeAll(async () => void (port = await freePort()));
+
+  /** Nothing listens on the host. */
+  const cluster = (name: string, isOnAws: boolean) =>
+    synth(name, (stack) => {
+      new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+      const [hosts, common] = [[{ host: "127.0.0.1" }], { clusterName: name, ssh: { privateKeyFile, port } }];
+      if (isOnAws) testCluster(stack, { ...common, agentCount: 1 }).addVolume("data", { sizeGiB: 1 });
+      else new HostCluster(stack, "Cluster", { ...common, masters: hosts, agents: hosts }).addVolume("data");
+    });
+
+  /** Earlier releases have recorded only the keys of the cluster's own kind. */
+  function withoutOtherKind(text: string): string {
+    const template: Json = JSON.parse(text);
+    const record = template.resource.terraform_data.MesosPaths;
+    record.input = Object.fromEntries(Object.entries(record.input).filter(([, path]) => path !== ""));
+    record.lifecycle = undefined;
+    return JSON.stringify(template);
+  }
+
+  it.each([
+    ["hosts", false],
+    ["aws", true],
+  ])("is refused by the plan, also with a state of an earlier release (from %s)", async (name, isOnAws) => {
+    for (const asStored of [withoutOtherKind, undefined]) {
+      await deploy(cluster(name, isOnAws), asStored);
+
+      const answer = await refusal(cluster(name, !isOnAws));
+      expect(answer).toContain(REFUSAL);
+      expect(answer).not.toContain("ConstructPaths.keep");
+    }
+  });
+
+  it("is refused by our deploy before it changes anything", async () => {
+    await deploy(cluster("ours", false));
+    const { env } = cluster("ours", true);
+    writeFileSync(
+      join(project.directory, "cdktf.json"),
+      JSON.stringify({ language: "typescript", app: "true" }),
+    );
+    const state = () => readFileSync(join(project.directory, "terraform.ours.tfstate"), "utf8");
+    const before = state();
+
+    const args = [
+      join(__dirname, "../../tools/bin/cdktf-mesos.js"),
+      "deploy",
+      "ours",
+      "--auto-approve",
+      "--skip-synth",
+    ];
+    const { code, output } = await runProgram(process.execPath, args, { cwd: project.directory, env });
+
+    expect([code, output.replace(/\s+/g, " "), state()]).toEqual([
+      1,
+      expect.stringContaining(REFUSAL),
+      before,
+    ]);
   });
 });

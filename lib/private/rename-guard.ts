@@ -32,6 +32,10 @@ const REFUSALS = {
   name:
     "A deployed ComposeApplication has another id now, from which its name comes, so this deploy would replace its services and its " +
     "volume. If it is another application, give it an 'applicationName' of its own. Otherwise undo that edit, or add this property:",
+  kind:
+    "A deployed HostCluster is a MesosCluster now, or the reverse, so this deploy would take its services down, and start them on other " +
+    "machines with empty volumes. Undo that edit. To move, deploy the new cluster in another stack, restore your backups there, and " +
+    "then destroy this stack. If you need none of its data, undo the edit and destroy it first. This is the deployed cluster:",
 };
 
 /**
@@ -49,6 +53,20 @@ export function keepPath(scope: IConstruct, keys: Keys, isKept = true): void {
 /** The same for a cluster or a network. The only one of its kind in a stack is recognized even if its name changes too. */
 export function keepPathOfNamed(scope: IConstruct, kind: string, name: string): void {
   keepPath(scope, [kind, `${kind} ${name}`]);
+}
+
+/** The keys of clusters on own hosts, and on AWS. */
+const OTHER_KIND = { hosts: "cluster", cluster: "hosts" };
+
+/**
+ * The same for a cluster that the stack creates. It also refuses a state in which that name belongs to the other kind of cluster: the key
+ * of that kind is declared as empty, so it has a value only if an earlier deploy has recorded one.
+ */
+export function keepCluster(scope: IConstruct, kind: keyof typeof OTHER_KIND, name: string): void {
+  keepPathOfNamed(scope, kind, name);
+  if (isHcl(scope)) return;
+  const keys = [`${OTHER_KIND[kind]} ${name}`];
+  RenameGuard.of(scope).entries.push({ rule: "kind", keys, value: "", line: ["", ""], isKept: true });
 }
 
 /** Records the name of an application that comes from its id, and refuses another one. */
@@ -102,7 +120,8 @@ class RenameGuard extends TerraformData {
   private checks(table: string): object {
     const kept = this.kept();
     const postcondition = [...new Set(kept.map(([, { rule }]) => rule))].map((rule) => {
-      const isMoved = `one.rule == "${rule}" && !contains(${table}[*].value, self.input[one.key])`;
+      const allowed = rule === "kind" ? '[""]' : `${table}[*].value`;
+      const isMoved = `one.rule == "${rule}" && !contains(${allowed}, self.input[one.key])`;
       const moved = (result: string) => `[for one in ${table} : ${result} if ${isMoved}]`;
       const line = 'join("", ["  ", one.before, jsonencode(self.input[one.key]), one.after])';
       return {

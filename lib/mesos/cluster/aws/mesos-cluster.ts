@@ -63,7 +63,7 @@ import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { validateIdentifier } from "../../../private/value-checks";
 import { type OutboundRule } from "../../access/firewall/outbound-rule";
 import { childOf } from "../../../private/shared-children";
-import { keepPathOfNamed } from "../../../private/rename-guard";
+import { keepCluster } from "../../../private/rename-guard";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
 export class MesosCluster extends Construct implements IMesosCluster {
@@ -182,7 +182,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const place = { owner: plan.clusterName, vpcId: options.network.vpcId, sshPort: ssh.port };
     this.#firewall = new Firewall(this, "Firewall", { ...options, ...place });
     const { groupIds } = this.#firewall;
-    keepPathOfNamed(this, "cluster", props.clusterName);
+    keepCluster(this, "cluster", props.clusterName);
     keepNameAndRange(this, props.clusterName, plan.weave.ipRange);
     const [types, ...checks] = createChecks(this, options, plan, this.#firewall);
     const [reachable, record] = checks;

@@ -38,7 +38,7 @@ import { MasterGuard } from "./master-guard";
 import { SharedHostFiles } from "./shared-host-files";
 import { StateCopy } from "./state-copy";
 import type { HostClusterProps } from "./host-cluster-props";
-import { keepPathOfNamed } from "../../../private/rename-guard";
+import { keepCluster } from "../../../private/rename-guard";
 
 /**
  * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian or Ubuntu, and SSH.
@@ -71,7 +71,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     refuseErroredState(this);
     hideFromGit(this);
     const plan = planHosts(this, props);
-    keepPathOfNamed(this, "hosts", props.clusterName);
+    keepCluster(this, "hosts", props.clusterName);
     this.#plan = plan;
     this.#isAlone = nodesOf(plan).length === 1;
     this.clusterName = props.clusterName;
