@@ -100,7 +100,8 @@ export function describeReleases(run: (...commands: string[]) => Promise<string>
     it("let it go back on request, and still know what ran before", async () => {
       await run(as("second"), `${DEPLOY} web --allow-older`, "npx cdktf-mesos restart web");
       const all = await json<Release[]>("releases");
-      const time = new Date(Math.ceil(all.at(-3)?.time ?? 0) * 1000).toISOString().replace(/\.\d+/, "");
+      const servedAt = all.at(-3)?.tasks[0]?.servedAt ?? 0;
+      const time = new Date(Math.ceil(servedAt) * 1000).toISOString().replace(/\.\d+/, "");
 
       expect(all.slice(-2)).toMatchObject(
         ["deploy", "restart"].map((action) => ({ action, person: "second@example.com" })),
