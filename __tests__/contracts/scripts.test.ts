@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { SEAL } from "../../lib/contracts/backup-format";
+import { VOLUME_CLAIMS } from "../../lib/contracts/claims";
 import { TABLE_NAME } from "../../machines/agent/addresses/rules";
 import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
 import { NODE_JS_FOLDER, UNWALLED_FILE } from "../../lib/contracts/file-paths";
@@ -32,6 +33,10 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
     ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/artifacts.sh", `folder=${NODE_JS_FOLDER} `],
     ["lib/machine/rootfs/host/opt/cdktf-mesos/bin/remove-node", `rm -r ${NODE_JS_FOLDER};`],
+    [
+      "lib/mesos/workloads/volumes/agent/bin/volumes",
+      VOLUME_CLAIMS.replace("/etc/cdktf-mesos", "CLAIMS=$NODE_ETC"),
+    ],
     [`${AGENT}/bin/prepare-agent`, `UNWALLED=${UNWALLED_FILE}\n`],
     ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],

@@ -109,7 +109,11 @@ describe.each([
     expect(data.volumeId).toBe("data@nas");
     expect(stepInput(records.Mesos_Volumes_data_Record, "on-node")).toMatchObject({
       access: { machines: [{ host: "192.0.2.2", port: "2222" }] },
-      after: [expect.stringContaining("check-name volume-data@nas"), expect.stringContaining(" create ")],
+      after: [
+        expect.stringContaining("check-name volume-data@nas"),
+        expect.stringContaining(" create "),
+        expect.stringContaining(" claim "),
+      ],
     });
     expect(scripts.Db.depends_on).toContain("null_resource.Mesos_Volumes_Host-nas_Offer");
     expect(records.Mesos_Launcher_Teardown_Services.depends_on).toContain(

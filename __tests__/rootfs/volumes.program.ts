@@ -66,6 +66,27 @@ describe("volumes", () => {
     expect([existsSync(`${folder}/data`), existsSync(`${aside}/data/.kept`)]).toEqual([false, true]);
   });
 
+  it("gives a volume to the next state of its stack, but not to a stack of that name in another project", async () => {
+    const claim = () => JSON.parse(sandbox.read("etc/cdktf-mesos/volume-claims/db")) as unknown;
+    await sandbox.node("volumes", "create", folder, "empty", "r1");
+    await sandbox.node("volumes", "claim", folder, "pr-5", "shop", "volume-db@a", "delete", "r1");
+    sandbox.write("volumes/home/db/data/rows", "rows");
+
+    await sandbox.node("volumes", "inherit", folder, "pr-5", "blog");
+    expect((await sandbox.node("volumes", "create", folder, "empty", "r2")).code).toBe(1);
+    await sandbox.node("volumes", "inherit", folder, "pr-5", "shop");
+
+    expect(claim()).toEqual({
+      folder,
+      stack: "pr-5",
+      project: "shop",
+      resource: "volume-db@a",
+      fate: "delete",
+      record: "r1",
+    });
+    expect((await sandbox.node("volumes", "create", folder, "empty", "r3")).stderr).toContain("takes over");
+  });
+
   it("takes over a folder that has moved here, and starts no empty one where it has left", async () => {
     sandbox.write("volumes/home/db.moved-1/data/rows", "old");
     expect((await sandbox.node("volumes", "create", folder, "empty")).stderr).toContain("was moved away");

@@ -10,7 +10,7 @@ import { startProgress } from "./progress";
 import { sendRawLine } from "../../client/terraform/raw-lines";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
-import { askAgents, askMasters, summarize, summaryLines } from "./summary";
+import { askAgents, askMasters, type DeployPlan, summarize, summaryLines } from "./summary";
 import type { askCluster } from "./summary/masters";
 
 /** Options of commands that change something. */
@@ -20,13 +20,15 @@ export interface ApplyOptions extends SessionOptions {
 
 /** Prints a plan in our terms, after Terraform's own if the user has asked for that. */
 export async function showPlan(
-  planned: PlannedStack,
+  planned: DeployPlan,
   { verbose }: SessionOptions,
   ask?: typeof askCluster,
 ): Promise<void> {
   if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
   const summary = summarize(planned, await askMasters(planned, ask), await askAgents(planned));
-  summaryLines(planned.name, summary).forEach(print);
+  const left = planned.leftovers?.flatMap(({ lines }) => lines) ?? [];
+  if (planned.plan !== undefined || left.length === 0) summaryLines(planned.name, summary).forEach(print);
+  left.forEach(print);
 }
 
 /** @throws Error unless the user answers yes */

@@ -110,7 +110,7 @@ export async function deployStacks(
         await early.drop();
         if (part.origin?.refusal !== undefined) throw new Error(part.origin.refusal);
         if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
-        if (options.needsQuestion?.(part) ?? true) await confirm(`Deploy ${runner.name}?`, options, signal);
+        if (needsQuestion(part, options)) await confirm(`Deploy ${runner.name}?`, options, signal);
       },
       apply: async (part) => {
         await options.promotion?.provide();
@@ -122,7 +122,7 @@ export async function deployStacks(
     await (planner.isPart(runner)
       ? steps.apply(planned)
       : applyPreparedFirst(runner, planned, steps, signal));
-    for (const followers of planned.followers ?? []) await restartFollowers(followers);
+    await afterApply(planned);
     results.changed(runner.name);
   };
   const deployed: DeployedStack[] = [];
@@ -145,6 +145,15 @@ export async function deployStacks(
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
   planner.moves.warn();
   await room.warn(deployed, signal);
+}
+
+function needsQuestion(planned: DeployPlan, options: DeployOptions): boolean {
+  return Boolean(planned.leftovers?.length) || (options.needsQuestion?.(planned) ?? true);
+}
+
+async function afterApply({ leftovers = [], followers = [] }: DeployPlan): Promise<void> {
+  for (const removal of leftovers) await removal.run();
+  for (const one of followers) await restartFollowers(one);
 }
 
 /** A deploy that starts nothing pulls no images. */
@@ -172,7 +181,7 @@ async function prepareAll(runners: readonly StackRunner[], signal: AbortSignal):
   return known;
 }
 
-/** A stack without changes may still have followers that an interrupted pull has not restarted. */
+/** A stack without changes may still have leftovers, or followers that an interrupted pull has not restarted. */
 async function deployUnchanged(
   planned: DeployPlan,
   options: DeployOptions,
@@ -180,8 +189,9 @@ async function deployUnchanged(
 ): Promise<void> {
   await showPlan(planned, options);
   const missed = planned.followers?.filter(({ services }) => services.length > 0) ?? [];
+  if (planned.leftovers?.length) await confirm("Remove these services?", options, signal);
   if (missed.length > 0) await confirm("Restart these services?", options, signal);
-  for (const followers of missed) await restartFollowers(followers);
+  await afterApply({ ...planned, followers: missed });
 }
 
 /** Number of stacks that are planned early. Each Terraform starts its own providers, and that of AWS takes about 600 MiB. */

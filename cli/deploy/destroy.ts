@@ -7,9 +7,10 @@ import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { refuseApplication } from "./chosen-services";
 import { dependentsOf, UnknownStack } from "./chosen-stacks";
 import { commandLine } from "./failure";
+import { leftAtDestroy, type Removal } from "./leftovers";
 import { moveStates } from "./move-states";
 import { inSession, type Session } from "./session";
-import { refuseDeployedEnvironments } from "./shared-cluster";
+import { createdClusters, refuseDeployedEnvironments } from "./shared-cluster";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 
 /**
@@ -20,7 +21,7 @@ import type { PlannedStack, StackRunner } from "../../client/terraform/stack-run
 export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
   const afterStop = `stopped; Terraform has written its state. To continue, run ${commandLine(names, options, "destroy")} again`;
   const stacks = names.map((name) => stackNamed(process.cwd(), name));
-  await inSession(names, { ...options, stacks, takesRemoved: true }, afterStop, async (session) => {
+  await inSession(names, { ...options, stacks, destroys: true }, afterStop, async (session) => {
     const { signal } = session.stop;
     const { all, chosen, removed, runnerOf } = session;
     const dependents = dependentsOf(
@@ -29,16 +30,22 @@ export async function destroy(names: readonly string[], options: ApplyOptions): 
     );
     if (options.migrateState) await moveStates([...chosen, ...dependents].map(runnerOf), true, signal);
     await refuseDeployed(dependents, session);
-    const changing = new Map<StackRunner, PlannedStack>();
+    const leaving = chosen.flatMap((stack) => createdClusters(runnerOf(stack).template));
+    const changing = new Map<StackRunner, [PlannedStack, Removal[]]>();
     for (const runner of chosen.map(runnerOf).reverse()) {
       const planned = await runner.plan(true, signal);
       await refuseDeployedEnvironments(planned, signal);
-      await showPlan(planned, options);
-      if (planned.plan !== undefined) changing.set(runner, planned);
+      const left = await leftAtDestroy(runner, planned, leaving, signal);
+      await showPlan({ ...planned, leftovers: left }, options);
+      if (planned.plan !== undefined || left.some(({ lines }) => lines.length > 0))
+        changing.set(runner, [planned, left]);
     }
     const question = `Destroy ${[...changing.keys()].map(({ name }) => name).join(" and ")}?`;
     if (changing.size > 0) await confirm(question, options, signal);
-    for (const [runner, planned] of changing) await applyPlan(session, runner, planned, options);
+    for (const [runner, [planned, left]] of changing) {
+      if (planned.plan !== undefined) await applyPlan(session, runner, planned, options);
+      for (const removal of left) await removal.run();
+    }
     const environment = projectEnvironments(session.project)?.chosen;
     if (environment !== undefined && isPreview(environment)) await forgetState(environment);
   }).catch((error: unknown) => {

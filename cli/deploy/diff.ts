@@ -55,7 +55,8 @@ async function diffStacks(session: Session, choice: Choice, options: DiffOptions
             .then((first) => planner.completed(runnerOf(stack), first))
             .catch(unlessOld)
             .catch((error: unknown) => unlessWaiting(error, after));
-    if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
+    if (planned === undefined || planned.plan !== undefined || planned.leftovers?.length)
+      changing.add(stack.name);
     stacks.push({
       name: stack.name,
       isPlanned: planned !== undefined,

@@ -4,6 +4,7 @@ import { type Block, type Template, stepsIn } from "../../client/stacks/template
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 import type { Choice } from "./chosen-services";
 import { refuseLostData } from "./kept-data";
+import { leftAtDeploy } from "./leftovers";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
@@ -107,6 +108,7 @@ export class StackPlanner {
       pulls: pulls ? pulled.flatMap((one) => one.pulls) : undefined,
       followers: pulled.flatMap((one) => one.followers ?? []),
       knownImages: await askKnownImages(planned, changes),
+      leftovers: names ? [] : await leftAtDeploy(planned, this.moves.askOnce, session.stop.signal),
       pins: pulled.flatMap((one) => one.pins),
       notes: [last, ...pulled].flatMap((one) => one.notes ?? []).concat(ofDatabases),
     };

@@ -5,6 +5,7 @@ import { type ListedStack, readManifest } from "../../client/stacks/manifest";
 import { projectEnvironments, stackFolder } from "../../client/stacks/stack-files";
 import { progress } from "../../client/terminal/print";
 import { isMereInterrupt, SafeStop } from "../../client/terraform/safe-stop";
+import { isPreview } from "../../lib/contracts/environment-format";
 import { chosenStacks } from "./chosen-stacks";
 import { explained } from "./failure";
 import { type RemovedStack, removedStacks } from "./removed-stacks";
@@ -22,8 +23,8 @@ export interface SessionOptions extends TerraformOptions {
 
 /** Options that the command sets, not the user. */
 interface OwnOptions {
-  /** Whether it takes the names of stacks that have left the program. */
-  readonly takesRemoved?: boolean;
+  /** Whether it destroys the stacks, and so takes the names of those that have left the program. */
+  readonly destroys?: boolean;
   /** Whether it changes nothing, and so needs no lock. */
   readonly onlyPlans?: boolean;
   /** The stacks that the command line means, if it also names services. */
@@ -81,12 +82,14 @@ export async function inSession(
   try {
     const removed = await removedStacks(project, all, stop.signal);
     const named = removed.filter(
-      ({ name, canDestroy }) => options.takesRemoved && canDestroy && names.includes(name),
+      ({ name, canDestroy }) => options.destroys && canDestroy && names.includes(name),
     );
     for (const stack of removed) if (!named.includes(stack)) stack.notice.forEach(progress);
     const chosen = chosenStacks(all, options.stacks ?? names, named, projectEnvironments(project)?.names);
     const chosenNames = chosen.map(({ name }) => name);
     copies = new StateCopies(project, chosenNames, options);
+    const environment = projectEnvironments(project)?.chosen ?? "";
+    if (options.destroys && isPreview(environment)) copies.closing = environment;
     await openCopies(copies, options.onlyPlans ? "plan" : "change", options);
     stop.signal.throwIfAborted();
     // now, so that they notice every later synth

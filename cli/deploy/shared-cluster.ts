@@ -1,6 +1,6 @@
 import { environmentsAmong } from "../../client/cluster/environment-scope";
 import { environmentsIn } from "../../client/stacks/environments";
-import { clusterSummaries } from "../../client/stacks/template";
+import { clusterSummaries, type Template } from "../../client/stacks/template";
 import { COMMAND } from "../../client/terminal/print";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import { PRODUCTION } from "../../lib/contracts/environment-format";
@@ -15,7 +15,7 @@ import { askCluster } from "./summary/masters";
 export async function refuseDeployedEnvironments(planned: PlannedStack, signal: AbortSignal): Promise<void> {
   const record = environmentsIn(planned.folder);
   if (record?.chosen !== PRODUCTION || planned.plan === undefined) return;
-  const created = clusterSummaries(planned.template).flatMap(([, one]) => (one.isImported ? [] : one.name));
+  const created = createdClusters(planned.template);
   for (const output of await deployedClusters(planned, signal)) {
     if (!created.includes(output.name ?? "")) continue;
     const tasks = [...((await askCluster(output, planned.folder))?.keys() ?? [])];
@@ -24,4 +24,9 @@ export async function refuseDeployedEnvironments(planned: PlannedStack, signal: 
     const commands = others.map((name) => `\n  npx ${COMMAND} destroy ${name}`).join("");
     throw new Error(`other environments run on the cluster ${output.name}; destroy them first:${commands}`);
   }
+}
+
+/** The names of the clusters that a stack creates. */
+export function createdClusters(template: Template): string[] {
+  return clusterSummaries(template).flatMap(([, one]) => (one.isImported ? [] : one.name));
 }

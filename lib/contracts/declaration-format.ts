@@ -1,4 +1,5 @@
 /** The answer to the request `declarations`. */
+import type { Claim } from "./claims";
 import type { Policy } from "./policy-format";
 import type { Scale } from "./scale-format";
 import type { Forwarding } from "./summary-format";
@@ -18,12 +19,7 @@ export interface Declaration {
   readonly isPaused: boolean;
   readonly policy?: Policy;
   /** The stacks that have a claim on it; see `machines/launcher/commands/owners.ts`. */
-  readonly owners?: readonly {
-    readonly id: string;
-    readonly stack: string;
-    readonly kind: string;
-    readonly hasLeft?: boolean;
-  }[];
+  readonly owners?: readonly Claim[];
   /** Only a service has this and the rest. */
   readonly replicas?: number;
   /** Present if it was scaled by hand, or scales by load. `replicas` is the current number then. */

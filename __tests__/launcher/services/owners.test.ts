@@ -244,3 +244,23 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     expectGone();
   });
 });
+
+describe("a stack whose state was lost", () => {
+  const deploy = (owner: string, project: string, ...names: string[]) => {
+    master.files.put(`${UPLOADS}/amendments`, names.map((name) => `${name} {}\n`).join(""));
+    return run("amend-services", `${UPLOADS}/amendments`, `--owner=${owner}`, `--project=${project}`);
+  };
+  const claims = async () =>
+    (await master.request("claims", {})).result.map(([name, { id }]) => `${name} ${id}`).sort();
+
+  it.each([
+    ["takes over all its tasks", "shop", "web", ["web 2", "worker 2"]],
+    ["takes only what it declares from another project", "blog", "web", ["web 2", "worker 1"]],
+    ["takes nothing from a copied project with other tasks", "shop", "api", ["api 2", "web 1", "worker 1"]],
+  ])("%s", async (_, project, task, expected) => {
+    await deploy("1/pr-5", "shop", "web", "worker");
+    await deploy("2/pr-5", project, task);
+
+    expect(await claims()).toEqual(expected);
+  });
+});

@@ -1,6 +1,7 @@
 import type { Pin } from "../../../client/cluster/pins";
 import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
+import type { Removal } from "../leftovers";
 import type { PlannedCommits } from "../planned-commits";
 import type { Followers } from "../pull/followers";
 import { accessItems } from "./access";
@@ -40,6 +41,8 @@ export interface DeployPlan
   readonly origin?: PlannedCommits;
   /** From `askKnownImages`. */
   readonly knownImages?: readonly string[];
+  /** The tasks and volumes to remove that the state does not know. */
+  readonly leftovers?: readonly Removal[];
   /** The services to restart once it is applied. */
   readonly followers?: readonly Followers[];
 }

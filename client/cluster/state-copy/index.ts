@@ -25,6 +25,8 @@ let held: StateCopies | undefined;
 
 /** The copies of some stacks, and of all others on the same clusters, for the time of one command. */
 export class StateCopies {
+  /** The preview that the command destroys. The masters know its services, so it need not wait for a state that may be lost. */
+  public closing?: string;
   private readonly clusters: readonly DeclaredCluster[];
   private readonly masters = new Map<DeclaredCluster, Master[]>();
   private stacks: readonly StackCopy[];
@@ -79,6 +81,7 @@ export class StateCopies {
     this.checkFirstFetch(stacks);
     for (const stack of stacks) {
       if (isForced()) stack.force();
+      else if (stack.local.stack === this.closing) stack.giveUpMarks();
       if (stack.obstacle !== undefined && purpose !== "read") throw new Error(stack.obstacle);
       if (stack.fetch()) hasFetched = true;
       if (stack.obstacle !== undefined) warn(stack.obstacle);

@@ -14,7 +14,7 @@ const FORCE = `npx ${COMMAND} deploy --force-state`;
 
 export class StackCopy {
   /** The revision and the marks that the user has overridden. */
-  private forced?: { readonly revision: number; readonly tokens: readonly string[] };
+  private forced?: { readonly revision?: number; readonly tokens: readonly string[] };
 
   /** @param masters gives those of all clusters of the stack, with their reports */
   constructor(
@@ -26,6 +26,17 @@ export class StackCopy {
   public force(): void {
     const { revision, marks } = this.newest;
     this.forced = { revision, tokens: marks.map(({ token }) => token) };
+  }
+
+  /** Goes on without the results of applies that have not uploaded them. */
+  public giveUpMarks(): void {
+    const marks = this.newest.marks.filter((one) => !hasResult(this.local.read(), one));
+    if (marks[0] === undefined) return;
+    warn(
+      `${marks[0].who} has begun a change of ${this.local.stack}, and has not uploaded its state. ` +
+        "Resources that it has created outside the cluster stay",
+    );
+    this.forced = { tokens: marks.map(({ token }) => token) };
   }
 
   public get isForced(): boolean {
@@ -107,11 +118,11 @@ export class StackCopy {
       if (Object.values(master.kept(key)).some(Boolean)) await master.change(["drop", key]);
   }
 
-  /** Removes the empty state of a destroyed preview everywhere. The masters remember its lineage, because other clones still have it. */
+  /** Removes the empty state of a destroyed preview everywhere. The masters remember its lineage and its lost applies, because other clones still have those states. */
   public async close(): Promise<void> {
     const { lineage } = this.local.read().state ?? {};
-    if (lineage === undefined) await this.drop();
-    else for (const master of this.masters()) await master.change(["drop", this.local.key, lineage]);
+    const closed = [...(lineage === undefined ? [] : [lineage]), ...(this.forced?.tokens ?? [])];
+    for (const master of this.masters()) await master.change(["drop", this.local.key, ...closed]);
     this.local.remove();
   }
 
@@ -121,12 +132,12 @@ export class StackCopy {
    * @returns whether the local state is gone
    */
   public async forgetClosed(): Promise<boolean> {
-    const [{ key, stack }, { state, text }] = [this.local, this.local.read()];
+    const [{ key, stack }, { state, text, tokens }] = [this.local, this.local.read()];
     for (const master of this.masters().filter(({ isHeld }) => isHeld)) {
       const lineage = lineageOf(master.kept(key));
       if (this.isClosed(lineage)) await master.change(["drop", key, lineage]);
     }
-    if (!this.isClosed(state?.lineage)) return false;
+    if (![state?.lineage, ...tokens].some((one) => this.isClosed(one))) return false;
     progress(`${stack}: was destroyed from another folder; moved its state to ${this.local.backUp(text)}`);
     this.local.remove();
     return true;

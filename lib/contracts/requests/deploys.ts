@@ -101,6 +101,8 @@ export interface Owner {
   /** Identifies its Terraform state, also after the stack is renamed. Empty if that state has none. */
   readonly id: string;
   readonly stack: string;
+  /** The `projectId` in its `cdktf.json`, which all clones share. */
+  readonly project?: string;
 }
 
 /** A job and a service may follow each other under one name, but neither can take the other over. */

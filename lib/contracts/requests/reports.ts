@@ -1,4 +1,5 @@
 /** Requests that change nothing. */
+import type { Claim } from "../claims";
 import type { Declaration } from "../declaration-format";
 import type { ListedPin } from "../pin-format";
 import type { None } from "./messages";
@@ -13,6 +14,8 @@ export interface ReportRequests {
   status: { params: { mustAnswer?: boolean }; result: ReplicaStatus[] };
   /** It reads only the records and the schedules, so a job is also late if the process that starts it is dead. */
   jobs: { params: None; result: JobState[] };
+  /** The claims of all stacks, with the names of their tasks. A task may not be installed yet. */
+  claims: { params: None; result: (readonly [name: string, claim: Claim])[] };
   /** The services and jobs that this master wants, without secrets. */
   declarations: { params: None; result: Declaration[] };
   /** The services and jobs whose image is a tag. */

@@ -16,7 +16,7 @@ import { jobWithSecrets, requireJob } from "../commands/jobs/planned";
 import { awaitRun } from "../commands/jobs/wait-run";
 import { holdStarts, runOnce } from "../commands/one-off/run-once";
 import { backupJobs, dependents, describeTask, healthChecks } from "../commands/reports/definitions";
-import { listDeclarations } from "../commands/reports/list-declarations";
+import { listClaims, listDeclarations } from "../commands/reports/list-declarations";
 import { events, faults, startLog } from "../commands/reports/records";
 import { statusRequest } from "../commands/reports/status";
 import { taskLog } from "../commands/reports/task-log";
@@ -86,6 +86,7 @@ export const HANDLERS: Handlers<Requests> = {
   ...TRAFFIC_HANDLERS,
   // reports and logs
   "backup-jobs": backupJobs,
+  claims: listClaims,
   declarations: listDeclarations,
   dependents,
   "describe-task": describeTask,

@@ -4,18 +4,13 @@
  * A stack adds its claim when it uploads an amendment, and becomes the only owner when it installs a definition. Any stack may stop
  * a task without claims. Change claims only with the lock of the service.
  */
+import type { Claim } from "../../../lib/contracts/claims";
 import type { Kind, Owner } from "../../../lib/contracts/requests/deploys";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import type { Removed } from "../model/removals";
 
-export type { Kind, Owner };
-
-export interface Claim extends Owner {
-  readonly kind: Kind;
-  /** Whether it no longer declares the task, and keeps it only until another stack takes it over. */
-  readonly hasLeft?: boolean;
-}
+export type { Claim, Kind, Owner };
 
 /** A stack from a word like `ID/STACK`; undefined if the word is none. */
 export function parseOwner(word = ""): Owner | undefined {
@@ -52,11 +47,14 @@ export function takeOver(host: Host, name: string, kind: Kind, owner?: Owner): v
   writeClaims(host, name, owner === undefined ? [] : [{ ...owner, kind }]);
 }
 
+export function allClaims(host: Host): (readonly [name: string, claim: Claim])[] {
+  const names = host.files.list(folderOf(host));
+  return names.flatMap((name) => readClaims(host, name).map((claim) => [name, claim] as const));
+}
+
 /** The services and jobs on which a stack has a claim. */
 export function namesOwnedBy(host: Host, owner: Owner): string[] {
-  return host.files
-    .list(folderOf(host))
-    .filter((name) => readClaims(host, name).some((claim) => isOwn(owner, claim)));
+  return [...new Set(allClaims(host).flatMap(([name, claim]) => (isOwn(owner, claim) ? name : [])))];
 }
 
 /** The claims with one more. It replaces that of a stack with the same name, whose state was lost or whose cluster has another id now. */

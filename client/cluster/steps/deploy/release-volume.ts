@@ -1,15 +1,15 @@
 import { posix } from "node:path";
 import type { VolumeRelease } from "../../../../lib/contracts/deploy-steps";
 import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
-import { shellWord } from "../../../../lib/contracts/shell-word";
 import { type Machine, wasReplaced } from "../../ssh/machine";
+import { releaseCommand } from "../../volumes/release-command";
 import { connectOne } from "../connect";
 import { machinesOf } from "../machines";
 import { report } from "../report";
 
 /** Fails if it cannot delete the data, except on AWS and on hosts that are gone. It also fails for a move that would lose data. */
 export async function releaseVolume(input: VolumeRelease): Promise<void> {
-  const { access, root, resource, folder, owner, isOnAws } = input;
+  const { access, folder, isOnAws } = input;
   const volume = posix.basename(folder);
   const say = (text: string): void => report({ text });
   if (isOnAws) refuseMove(volume, input);
@@ -24,8 +24,7 @@ export async function releaseVolume(input: VolumeRelease): Promise<void> {
   const fate = isSpared ? "keep" : input.fate;
 
   const machine = await connectOne(access);
-  const words = [`${root}/bin/volumes`, "release", resource, folder, fate, ...(owner ? [owner] : [])];
-  const outcome = await machine.run(`sudo ${words.map(shellWord).join(" ")}`, { failsIfRefused: isOnAws });
+  const outcome = await machine.run(releaseCommand({ ...input, fate }), { failsIfRefused: isOnAws });
   if (outcome.status === EXIT_CODES.takenVolume)
     return say(`The volume ${volume} on ${host} stays as it is, because another stack has taken it over.`);
   const isDone = outcome.status === 0 || wasReplaced(machine, outcome);

@@ -201,14 +201,23 @@ function outboundOf(cluster: IMesosCluster, agentGroupId?: string): LauncherProp
 }
 
 function createVolumes(
-  cluster: Construct,
+  cluster: ImportedCluster,
   { clusterName, ssh, forget = false }: MesosClusterAttributes & Pick<VolumesProps, "ssh">,
   first: TerraformData,
   agents?: VolumeAgents,
 ): Volumes | undefined {
   if (agents === undefined) return undefined;
   const hosts = agents.all.map(({ host }) => host);
-  const props = { clusterName, ssh: { ...ssh, hosts }, forget, first, ready: [first], home: agents.identity };
+  const owner = () => cluster._launcher.owner;
+  const props = {
+    clusterName,
+    ssh: { ...ssh, hosts },
+    forget,
+    first,
+    ready: [first],
+    home: agents.identity,
+    owner,
+  };
   return agents.isOnAws
     ? new CloudVolumes(cluster, "Volumes", props, agents.all)
     : new HostVolumes(cluster, "Volumes", props, agents.all);

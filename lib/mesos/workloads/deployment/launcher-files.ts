@@ -75,13 +75,14 @@ export class LauncherFiles {
     const { launcher, props } = this;
     const upload = `${UPLOADS}/launcher`;
     const args = `${launcher.root} ${launcher.hosts.length}`;
-    const owner = `--owner=${launcher.teardown.owner.id}/${launcher.teardown.owner.stack}`;
+    const { id, stack, project } = launcher.teardown.owner;
+    const owner = `--owner=${id}/${stack}`;
     const jobs = Lazy.stringValue({ produce: () => ["", ...launcher.teardown.jobs].join(" ") });
     return [
       uploadDirectory(folder, upload, {
         after: [
           `mkdir -p -m 700 ${upload}/etc`,
-          `echo ${owner}${jobs} >${upload}/etc/owner`,
+          `echo ${owner} --project=${project}${jobs} >${upload}/etc/owner`,
           ...(guestOn(launcher.node.scope as Construct) ? [`echo ${owner} >${upload}/etc/guest`] : []),
         ],
       }),

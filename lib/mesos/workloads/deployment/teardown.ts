@@ -7,6 +7,7 @@ import {
   Token,
 } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
+import { readJson } from "../../../contracts/text-file";
 import type { OfRelease, OnMasters } from "../../../contracts/deploy-steps";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ImageBuild } from "../../../contracts/image-build";
@@ -61,8 +62,8 @@ export class Teardown extends Construct {
   /** Those of them that are jobs. */
   public readonly jobs = new Set<string>();
   private readonly reach: readonly ITerraformDependable[];
-  /** Name of the stack, as a word that needs no quotes. */
-  private readonly stack = TerraformStack.of(this).node.id.replace(/[^\w.-]/g, "_");
+  private readonly stack = asWord(TerraformStack.of(this).node.id);
+  private readonly project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
   private readonly masters: OnMasters;
   private launcher?: TerraformData;
 
@@ -77,7 +78,7 @@ export class Teardown extends Construct {
     if (props.agents.length > 0) this.reach = [...props.reach, this.moveTasks(props.agents)];
     const { stack, names, jobs } = this;
     const elsewhere = registerTasks(this, { cluster: clusterKey(props), stack, names, jobs });
-    const owner = { id: '${try(self.output.owner, "")}', stack };
+    const owner = { id: '${try(self.output.owner, "")}', stack, project: this.project };
     const removal = () => ({
       ...this.masters,
       ...props.release(),
@@ -112,7 +113,7 @@ export class Teardown extends Construct {
 
   /** The stack as the masters know it, once it has a launcher. A renamed stack keeps the id of that resource, which no other stack has. */
   public get owner(): Owner {
-    return { id: this.launcher?.getStringAttribute("id") ?? "", stack: this.stack };
+    return { id: this.launcher?.getStringAttribute("id") ?? "", stack: this.stack, project: this.project };
   }
 
   /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */
@@ -158,6 +159,11 @@ export class Teardown extends Construct {
     const { hosts, ssh, launcherRoot: root, forget } = this.props;
     return onDestroy(this, id, { hosts, ssh, root, forget, ...more, steps: [step], dependsOn: this.reach });
   }
+}
+
+/** A text as a word that needs no quotes. */
+function asWord(text: string): string {
+  return text.replace(/[^\w.-]/g, "_");
 }
 
 /** Clusters elsewhere may have the same name, and behind another bastion even the same addresses. A token refers to one machine. */

@@ -1,6 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { guestOn } from "../../../private/environments";
 import { keepValue } from "../../../private/kept-value";
 import { validateKind } from "../../../private/property-kinds";
 import { TerraformData } from "../../../private/terraform-data";
@@ -47,17 +48,22 @@ export class HostVolumes extends Volumes {
     const data = firstData(props);
     // A volume may also come back to the cluster's own stack, and name another host than that of its data.
     const checksName = this.isImported || data === "empty";
+    const mayGo = props.deleteOnRemoval === true;
+    const fate = mayGo ? "delete" : "keep";
+    const claimant = this.props.owner?.();
+    const stack = claimant && `${claimant.stack} ${claimant.project}`;
 
     const record = new TerraformData(volume, "Record", {
       dependsOn: [agent.scripts],
       provisioners: agent.runAll([
+        ...(stack && guestOn(this.cluster) ? [`inherit ${folder} ${stack}`] : []),
         ...(checksName ? [`check-name ${resource} ${folder} ${data}`] : []),
         `create ${folder} ${data} \${self.id}`,
+        ...(stack ? [`claim ${folder} ${stack} ${resource} ${fate} \${self.id}`] : []),
       ]),
     });
     keepValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
     agent.add(volume);
-    const mayGo = props.deleteOnRemoval === true;
     const kept = `The data of the volume ${name} is kept on ${host}. To delete it, run there: sudo rm -r ${folder}\n`;
     const owner = record.getStringAttribute("id");
     this.register({
@@ -66,7 +72,7 @@ export class HostVolumes extends Volumes {
       machine,
       record,
       owner,
-      fate: mayGo ? "delete" : "keep",
+      fate,
       kept: mayGo ? "" : kept,
     });
     return volume;

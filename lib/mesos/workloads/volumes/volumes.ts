@@ -16,6 +16,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
 import type { VolumeRelease } from "../../../contracts/deploy-steps";
+import type { Owner } from "../../../contracts/requests/deploys";
 import type { HostVolumeProps, IVolume, VolumeOptions, VolumePlace, VolumeProps } from "./volume";
 import type { VolumeAgent, VolumeAgents } from "./volume-agent";
 import { VolumeHost } from "./volume-host";
@@ -42,6 +43,8 @@ export interface VolumesProps extends ClusterBasics {
   readonly ready: readonly ITerraformDependable[];
   /** The `identity` of the cluster, if another stack creates it. */
   readonly home?: unknown;
+  /** In that case, gives the stack as the masters know it. */
+  readonly owner?: () => Owner;
 }
 
 /** A volume, with what its removal and the command `cdktf-mesos` need to know. */

@@ -9,7 +9,9 @@ import { readDefinition, readServices, type Service } from "../../model/declared
 import { readPolicy } from "../../protection/policies";
 import { readRouting, routesFile } from "../../routes/service-routes";
 import { readUpdate } from "../../updates/records";
-import { readClaims } from "../owners";
+import { allClaims, readClaims } from "../owners";
+
+export const listClaims: Handler<"claims"> = { run: async (context) => allClaims(context) };
 
 export const listDeclarations: Handler<"declarations"> = {
   async run(context) {

@@ -1,4 +1,5 @@
 import type { Amendment } from "../../../../lib/contracts/amendment-format";
+import { statesOf } from "../../../../lib/contracts/claims";
 import { parseJson } from "../../../runtime/model/definition";
 import { ADDRESSES_ASSET, assignmentsFile, servedFile } from "../../addresses/address-book";
 import type { Handler } from "../../api/handler";
@@ -12,7 +13,16 @@ import { ALL_POLICIES } from "../../protection/publisher";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { type Claim, isOwn, parseOwner, readClaims, withClaim, writeClaims } from "../owners";
+import {
+  allClaims,
+  type Claim,
+  isOwn,
+  type Owner,
+  parseOwner,
+  readClaims,
+  withClaim,
+  writeClaims,
+} from "../owners";
 import { endOutgoing } from "./outgoing";
 import { kindOf } from "./stop-service";
 
@@ -22,15 +32,17 @@ import { kindOf } from "./stop-service";
  * The upload has a line for each service and job: its name and its amendment. The arguments say which of them are jobs.
  */
 export const amendServices: Command = {
-  usage: "FILE [--owner=OWNER [JOB]...]",
+  usage: "FILE [--owner=OWNER [--project=ID] [JOB]...]",
   accepts: (args) => args.length >= 1,
   async run(context, args) {
     const [file = "", option = "", ...jobs] = args;
-    const owner = parseOwner(option.slice("--owner=".length));
+    const given = parseOwner(option.slice("--owner=".length));
+    const owner = given && { ...given, project: /^--project=(.+)/.exec(jobs[0] ?? "")?.[1] };
     const upload = context.files.read(file);
     if (upload === undefined) throw new Failure(`${file} is gone; deploy again`);
     const lines = upload.split("\n").filter((one) => one !== "");
     const stack = lines.map((line) => requireName(line.split(" ", 1)[0]));
+    if (owner?.id) await inherit(context, owner, stack);
     for (const [index, name] of stack.entries()) {
       const text = lines[index]?.slice(name.length).trim() ?? "";
       if (owner !== undefined)
@@ -46,6 +58,18 @@ export const amendServices: Command = {
     if (owner !== undefined && !hasLastStep) await endOutgoing(context, owner);
   },
 };
+
+/** Takes over the tasks of the stack's lost states that it does not declare. Its own claims are about to replace their last trace. */
+async function inherit(context: Context, owner: Owner, declared: readonly string[]): Promise<void> {
+  const claims = allClaims(context);
+  const states = statesOf(owner, claims, declared);
+  for (const [name, claim] of claims) {
+    if (claim.id === owner.id || !states.has(claim.id) || declared.includes(name)) continue;
+    await changing(context, name, async () =>
+      writeClaims(context, name, withClaim(readClaims(context, name), { ...claim, ...owner })),
+    );
+  }
+}
 
 /** Keeps the stack that had a task before from removing it with its new amendment, even if this deploy ends before it installs the task. */
 async function addClaim(context: Context, name: string, claim: Claim): Promise<void> {

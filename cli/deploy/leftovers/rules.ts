@@ -1,0 +1,96 @@
+/** Finds the tasks and volumes that a stack has on a cluster, and that its state does not know, as after a deploy whose state was lost. */
+import { posix } from "node:path";
+import { stepInput } from "../../../client/stacks/template";
+import { printable } from "../../../client/terminal/text";
+import { type Claim, isNamesake, statesOf, type VolumeClaim } from "../../../lib/contracts/claims";
+import type { Owner } from "../../../lib/contracts/requests/deploys";
+import { type Change, inputOf, stopsTasks } from "../summary/changes";
+import { stoppedBy } from "../summary/tasks";
+
+/** The claims of all stacks on a cluster. */
+export interface Claims {
+  readonly tasks: readonly (readonly [name: string, claim: Claim])[];
+  readonly volumes: readonly (VolumeClaim & { readonly host: string })[];
+}
+
+/** The claims that Terraform would leave behind. */
+export interface Leftovers extends Claims {
+  /** The stack, with the id of each of its states that has one of these tasks. */
+  readonly owners: readonly Owner[];
+  /** The tasks of a stack with the same name and project, but with no task in common. It may be that of a copied project. */
+  readonly doubtful: readonly string[];
+}
+
+/** A stack's tasks and volumes on one cluster. */
+export interface Belongings {
+  /** Its id is empty if the state has none. */
+  readonly owner: Owner;
+  /** The names of its program's tasks. */
+  readonly declared: readonly string[];
+  /** The names of its state's tasks, and the ids of its volumes' records. */
+  readonly recorded: readonly string[];
+  /** The names of the volumes whose data the program keeps. */
+  readonly kept: readonly string[];
+}
+
+/**
+ * @param program the stack's resources on the cluster
+ * @param changes those in its plan
+ * @returns undefined if the cluster has `forget`
+ */
+export function belongingsOf(program: readonly Change[], changes: readonly Change[]): Belongings | undefined {
+  const tasks = program.find(stopsTasks)?.block;
+  const volumes = program.find(({ metadata }) => metadata.removes?.kind === "volume")?.block;
+  const owner = stepInput(tasks, "remove-task")?.owner;
+  if (owner === undefined) return undefined;
+  const state = changes.filter(({ before }) => before !== undefined);
+  const id = state.find(({ metadata }) => metadata.removes?.kind === "launcher")?.before?.id;
+  return {
+    owner: { ...owner, id: (id ?? "") as string },
+    declared: Object.keys(tasks?.for_each ?? {}),
+    recorded: state.flatMap((one) => stoppedBy(one) ?? inputOf(one.before).owner ?? []),
+    kept: stepInput(volumes, "release-volume")?.kept ?? [],
+  };
+}
+
+/** @param stays whether the stack stays, so that its declared tasks are no leftovers */
+export function leftoversOf(stack: Belongings, claims: Claims, stays = false): Leftovers {
+  const { owner, declared, recorded, kept } = stack;
+  const states = statesOf(owner, claims.tasks, declared);
+  const own = claims.tasks.filter(([name, { id }]) => {
+    const isKnown = recorded.includes(name) && (stays || id === owner.id);
+    return states.has(id) && !isKnown && !(stays && declared.includes(name));
+  });
+  // A task that is moving to another stack keeps running.
+  const isMoving = (name: string) =>
+    claims.tasks.some(([other, { id, hasLeft }]) => other === name && (hasLeft ? stays : !states.has(id)));
+  const doubtful = claims.tasks.flatMap(([name, one]) =>
+    isNamesake(owner, one) && !states.has(one.id) ? name : [],
+  );
+  return {
+    doubtful,
+    owners: [...new Set(own.map(([, { id }]) => id))].map((id) => ({ ...owner, id })),
+    tasks: [...new Map(own)].filter(([name]) => !isMoving(name)),
+    volumes: claims.volumes
+      .filter((one) => doubtful.length === 0 && isNamesake(owner, one) && !recorded.includes(one.record))
+      .map((one) => (kept.includes(posix.basename(one.folder)) ? { ...one, fate: "keep" } : one)),
+  };
+}
+
+/** The part of a plan that lists them. */
+export function leftoverLines(stack: string, { tasks, volumes }: Claims): string[] {
+  const lines = [
+    ...tasks.map(([name, { kind }]) => `remove  ${kind} ${name}`),
+    ...volumes.map(({ folder, host, fate }) =>
+      fate === "delete"
+        ? `DELETE  volume ${posix.basename(folder)} on ${host}, with its data`
+        : `remove  volume ${posix.basename(folder)} on ${host}; its data stays in ${folder}`,
+    ),
+  ];
+  if (lines.length === 0) return [];
+  return [
+    "",
+    `Left on the cluster by a deploy of ${stack} whose state was lost:`,
+    ...lines.map((line) => `  ${printable(line)}`),
+  ];
+}

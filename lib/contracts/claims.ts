@@ -1,0 +1,42 @@
+/** The cluster's records of what belongs to each stack. They outlive the stack's Terraform state. */
+import type { Kind, Owner } from "./requests/deploys";
+
+/** A stack's claim on a service or a job. The masters keep it. */
+export interface Claim extends Owner {
+  readonly kind: Kind;
+  /** Whether it no longer declares the task, and keeps it only until another stack takes it over. */
+  readonly hasLeft?: boolean;
+}
+
+/** The folder on an agent of your own with a `VolumeClaim` for each volume of a stack that imports the cluster. */
+export const VOLUME_CLAIMS = "/etc/cdktf-mesos/volume-claims";
+
+/** A stack's claim on a volume, with the arguments that release it. */
+export interface VolumeClaim extends Omit<Owner, "id"> {
+  readonly resource: string;
+  readonly folder: string;
+  readonly fate: string;
+  /** The id of the resource that has created the volume. */
+  readonly record: string;
+}
+
+/** Whether a claim is from a stack of the same name and project, with any state. */
+export function isNamesake({ stack, project }: Owner, claim: Omit<Owner, "id">): boolean {
+  return claim.stack === stack && project !== undefined && claim.project === project;
+}
+
+/**
+ * The ids of all states that a stack has had on a cluster. A copied project has the same `projectId`, and may have a stack of the same
+ * name, so a state counts only if it also has a task that the stack declares.
+ *
+ * @param claims with the names of their tasks
+ */
+export function statesOf(
+  owner: Owner,
+  claims: readonly (readonly [name: string, claim: Owner])[],
+  declared: readonly string[],
+): Set<string> {
+  const overlapping = new Set(claims.flatMap(([name, { id }]) => (declared.includes(name) ? id : [])));
+  const lost = claims.flatMap(([, one]) => (isNamesake(owner, one) && overlapping.has(one.id) ? one.id : []));
+  return new Set([owner.id, ...lost].filter(Boolean));
+}
