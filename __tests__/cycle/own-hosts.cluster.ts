@@ -110,7 +110,7 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
 
     const restic = "export RESTIC_PASSWORD=test RESTIC_REPOSITORY=$PWD/backups RESTIC_CACHE_DIR=$PWD/cache";
     const { code, output } = await kept.shell(
-      `${restic}\nnpx cdktf-mesos backup\nnpx cdktf-mesos restore data`,
+      `${restic}\nnpx cdktf-mesos backup\nnpx cdktf-mesos restore data --auto-approve`,
     );
 
     expect([code, output]).toEqual([

@@ -235,7 +235,7 @@ describe("the shop of a rehearsal", () => {
     const late = new Shopper(shop.url, "late");
     await late.visit();
 
-    const restore = await sockShopWith(restic, "restore", "orders-db", "latest");
+    const restore = await sockShopWith(restic, "restore", "orders-db", "latest", "--auto-approve");
 
     expect(backup).toMatchObject({ code: 0, stdout: expect.stringMatching(/^orders-db: backup \w{8}\n$/) });
     expect(restore).toMatchObject({

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
+import { operating } from "../../client/cluster/operations";
 import {
   declaredReplicas,
   hasCompleted,
@@ -48,24 +49,27 @@ async function restart(typed: readonly string[], { deps: withFollowers }: { deps
     print(typed.length === 0 ? "no service runs" : `no service of ${typed.join(" or ")} runs`);
   const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
   mentionFiles(declarations, order);
-  if (order.length > 0) void recordChange(deployed, { action: "restart", names: order });
-  exitAtEndSignals(
-    "interrupted; a replica that was being restarted starts again, and the rest stay as they are",
-  );
-  let latest: readonly ReplicaStatus[] | undefined = all;
-  for (const [index, next] of order.entries()) {
-    if (!chosen.includes(next))
-      print(
-        `${next} restarts with ${chosen.filter((name) => restartOrder(all, name).includes(next)).join(", ")}`,
-      );
-    const tasks = replicasAmong(all, next);
-    latest = await restartReplicas(deployed, next, tasks, latest);
-    if (latest === undefined) {
-      if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
-      return;
+  if (order.length === 0) return;
+  await operating(deployed, { kind: "restart", names: order }, async () => {
+    void recordChange(deployed, { action: "restart", names: order });
+    exitAtEndSignals(
+      "interrupted; a replica that was being restarted starts again, and the rest stay as they are",
+    );
+    let latest: readonly ReplicaStatus[] | undefined = all;
+    for (const [index, next] of order.entries()) {
+      if (!chosen.includes(next))
+        print(
+          `${next} restarts with ${chosen.filter((name) => restartOrder(all, name).includes(next)).join(", ")}`,
+        );
+      const tasks = replicasAmong(all, next);
+      latest = await restartReplicas(deployed, next, tasks, latest);
+      if (latest === undefined) {
+        if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
+        return;
+      }
+      if (declarations?.get(next)?.restartsOthers ?? true) await printDependents(deployed, next);
     }
-    if (declarations?.get(next)?.restartsOthers ?? true) await printDependents(deployed, next);
-  }
+  });
 }
 
 /** Under Docker, a restart reads mounted files again. Here they are copies, which only a deploy replaces. */

@@ -3,6 +3,7 @@ import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { askImages, chooseVersion } from "../../client/cluster/image-versions";
 import { mastersOf } from "../../client/cluster/launcher";
+import { operating } from "../../client/cluster/operations";
 import { askPins } from "../../client/cluster/pins";
 import { replicasOf, isStopped } from "../../client/cluster/replicas";
 import { becomesHealthy } from "../../client/cluster/service-control";
@@ -55,6 +56,21 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
   steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
   if (steps.some(({ user }) => user.isJob))
     progress("note: a job uses this image too; if it has migrated your data, that is not undone");
+  const names = steps.map(({ user }) => user.name);
+  if (!(await operating(deployed, { kind: "rollback", names }, () => switchAll(deployed, steps)))) return;
+  if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
+  else if (steps[0]?.image !== images[0]?.versions[0]?.image)
+    print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
+}
+
+interface Step {
+  readonly user: { readonly name: string; readonly image: string; readonly isJob?: boolean };
+  readonly image: string;
+  readonly tag: string;
+}
+
+/** @returns false if a service has returned to its last version */
+async function switchAll(deployed: DeployedCluster, steps: readonly Step[]): Promise<boolean> {
   const by = newSignature();
   for (const { user, image, tag } of steps) {
     if (tag === "unknown")
@@ -69,12 +85,10 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
     } else {
       await setImage(deployed, user.name, user.image, newSignature());
       warn(`${user.name} did not become healthy with ${tag}, and returns to its last version`);
-      return;
+      return false;
     }
   }
-  if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
-  else if (steps[0]?.image !== images[0]?.versions[0]?.image)
-    print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
+  return true;
 }
 
 /** The services and jobs of an application; none if the name means something else. */

@@ -1,6 +1,7 @@
 /** The answer to the request `declarations`. */
 import type { Claim } from "./claims";
 import type { Policy } from "./policy-format";
+import type { Cause } from "./requests/operations";
 import type { Scale } from "./scale-format";
 import type { Forwarding } from "./summary-format";
 import type { RouteSpec, Routing, TaskVersion } from "./task-spec";
@@ -15,8 +16,9 @@ export interface Declaration {
   readonly spec?: TaskVersion;
   /** The image that it has now. After a pull or a rollback, that is not the declared one. */
   readonly image?: string;
-  /** Whether it was stopped by hand. */
+  /** Whether it was stopped, and by which operation if not by hand. */
   readonly isPaused: boolean;
+  readonly pausedFor?: Cause;
   readonly policy?: Policy;
   /** The stacks that have a claim on it; see `machines/launcher/commands/owners.ts`. */
   readonly owners?: readonly Claim[];

@@ -50,7 +50,7 @@ const refused = (text: string) => ({ ...UNCHANGED, error: expect.stringContainin
 async function moveData(losses: readonly DataLoss[], changes: readonly object[] = []) {
   const db = { ...UNCHANGED, folders: {} as Record<string, string>, error: undefined as string | undefined };
   let packed = "";
-  const cluster = () => Promise.resolve({ name: "home", volumes: [{ name: "data" }] });
+  const cluster = () => Promise.resolve({ name: "home", masters: [], volumes: [{ name: "data" }] });
   const withPlan = (_: object, use: (planned: object) => unknown) =>
     use({ plan: { resource_changes: [CHECK, ...changes] }, template: {} });
   jest.mocked(synthesizedProject).mockReturnValue({ stack: "one", cluster } as never);

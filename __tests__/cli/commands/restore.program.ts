@@ -214,14 +214,14 @@ it("changes nothing if restic fails at the end, or there is nothing to restore",
 });
 
 describe("as a process", () => {
-  function start(options: object) {
+  function start(options: object, variables = {}) {
     const code = `require.cache[require.resolve("./client/cluster/ssh/ssh-args")] = { loaded: true, exports: { sshArgs: () => [] } };
       const cluster = ${JSON.stringify(cluster)};
       require("./cli/commands/restore/files")
         .restoreFiles({ cluster, volume: cluster.volumes[0], services: ["postgres"] }, undefined, ${JSON.stringify(options)})
         .catch((error) => console.error(error.message))`;
     const script = box.write("command", 'cd "$1"; exec "$2" --require tsx/cjs -e "$3"');
-    return box.start(script, [join(__dirname, "../../.."), process.execPath, code]);
+    return box.start(script, [join(__dirname, "../../.."), process.execPath, code], variables);
   }
 
   async function interruptAt(file: string, pid: number): Promise<void> {
@@ -234,6 +234,15 @@ describe("as a process", () => {
   it("needs a confirmation for the program's repository", async () => {
     expect((await start({}).ended).stderr).toMatch(
       /has the backup \w{8} of home\/db.* from volume a{6}\n.*add --auto-approve/,
+    );
+    expect(rows()).toBe("present");
+  });
+
+  it("needs one for a repository that only a variable names, and shows its backup's age", async () => {
+    const variables = { RESTIC_REPOSITORY: box.path("repository"), RESTIC_PASSWORD: PASSWORD };
+
+    expect((await start({}, variables).ended).stderr).toMatch(
+      /repository has the backup \w{8} of home\/db, made .* ago\).*\n.*add --auto-approve/,
     );
     expect(rows()).toBe("present");
   });

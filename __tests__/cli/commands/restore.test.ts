@@ -15,6 +15,10 @@ jest.mock("../../../client/cluster/volumes/volume-lock", () =>
   jest.requireActual("../../support/free-volumes"),
 );
 jest.mock("../../../client/cluster/volumes/volume-users");
+jest.mock("../../../client/cluster/replicas", () => ({
+  declaredReplicas: async () => [],
+  isStopped: () => false,
+}));
 jest.mock("../../../client/cluster/service-control");
 jest.mock("../../../client/cluster/releases/record");
 jest.mock("../../../client/terminal/print");

@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { declaredReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { carryFolders } from "../../../client/cluster/volumes/carry-folders";
 import { askVolumes, type SeenVolume } from "../../../client/cluster/volumes/volume-states";
-import { startUsers, stopUsers, usersOf } from "../../../client/cluster/volumes/volume-users";
+import { stopUsers, usersOf } from "../../../client/cluster/volumes/volume-users";
 import { answerRequests } from "../../support/fake-launcher";
 
 jest.mock("../../../client/cluster/launcher/sessions");
@@ -13,10 +12,6 @@ jest.mock("node:fs", () => ({
   existsSync: jest.fn(),
   mkdirSync: jest.fn(),
   writeFileSync: jest.fn(),
-}));
-jest.mock("../../../client/cluster/replicas", () => ({
-  ...jest.requireActual<object>("../../../client/cluster/replicas"),
-  declaredReplicas: jest.fn(),
 }));
 jest.mock("../../../client/cluster/ssh/run");
 jest.mock("../../../client/cluster/volumes/volume-states");
@@ -31,30 +26,8 @@ const volumes = ["users", "orders"].map((name) => ({ name, host: "192.0.2.7", se
 
 beforeEach(() => {
   answerRequests(() => undefined);
-  const replicas = [
-    { service: "db", unit: "active" },
-    { service: "mailer", unit: "inactive" },
-  ];
   jest.mocked(existsSync).mockReturnValue(false);
   jest.mocked(usersOf).mockResolvedValue(["db", "mailer"]);
-  jest.mocked(declaredReplicas).mockResolvedValue(replicas as ReplicaStatus[]);
-});
-
-test.each([
-  ["stays stopped", false, ["db"]],
-  ["starts if an interrupted run may have stopped it", true, ["db", "mailer"]],
-])("a stopped service %s", async (_, hasFiles, started) => {
-  jest.mocked(askVolumes).mockResolvedValueOnce(volumes as SeenVolume[]);
-  jest.mocked(existsSync).mockReturnValue(hasFiles);
-
-  await carryFolders({
-    cluster: async () => cluster,
-    machines: [],
-    acceptLoss: false,
-    replace: async () => {},
-  });
-
-  expect(startUsers).toHaveBeenLastCalledWith(cluster, started, []);
 });
 
 test("an agent's tasks move before its databases stop, as their successors may need them", async () => {

@@ -104,7 +104,7 @@ async function backUpAndRestore(stack: ApplicationStack): Promise<void> {
     const saved = site.entries;
     // this entry must be gone afterwards
     await site.use();
-    await stack.run(["restore", `${site.application.name}-data`]);
+    await stack.run(["restore", `${site.application.name}-data`, "--auto-approve"]);
     site.entries = saved;
   });
 }

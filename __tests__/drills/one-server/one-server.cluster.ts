@@ -75,7 +75,7 @@ async function backUpAndRestore(stack: ServerStack): Promise<void> {
   const saved = stack.blog.entries;
   // this post must be gone afterwards
   await stack.blog.use();
-  await stack.run(["restore", "blog-data"]);
+  await stack.run(["restore", "blog-data", "--auto-approve"]);
   stack.blog.entries = saved;
 }
 

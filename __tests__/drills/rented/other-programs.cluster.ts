@@ -62,7 +62,7 @@ async function otherPrograms(place: LabPlace, { print }: RunOptions): Promise<St
     "a restore brings back the data of the backup": async () => {
       await type("cdktf-mesos backup");
       await writeNote(type, machine, "later");
-      await type("cdktf-mesos restore data");
+      await type("cdktf-mesos restore data --auto-approve");
       requireText("the note", await type("cdktf-mesos exec notes -- cat /data/note"), /^saved$/m);
     },
     "a destroy leaves the host as it was, apart from the upgrade and the volume's data": async () => {

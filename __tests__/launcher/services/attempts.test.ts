@@ -231,7 +231,7 @@ describe("a try to start the run of a job", () => {
     ["fills it, and then starts", () => undefined, SUBMITTED, [FILL, TASK]],
     ["launches nothing while another start claims it", () => launcher.claim(OLD), refused(inUse(OLD)), []],
     ["launches nothing while another task has it", () => (launcher.executors = [WRITER]), refused(inUse(OLD)), []],
-    ["launches nothing while it is restored", () => put("paused"), refused("is stopped while its volumes are restored"), []],
+    ["launches nothing while it is restored", () => put("paused", '1\n{"kind":"restore"}'), refused("is stopped for a restore"), []],
     ["does not start if the fill fails", fills((request) => filled(request, "TASK_FAILED", "no image")), refused("could not be prepared: 'no image'"), [FILL]],
     ["does not start if the fill is killed", fills((request) => filled(request, "TASK_KILLED")), { kind: "refused", why: "its volumes could not be prepared" }, [FILL]],
     ["does not start if the fill refuses its path", fills((request) => filled(request, "TASK_FAILED", BAD_PATH)), refused("is a file"), [FILL]],

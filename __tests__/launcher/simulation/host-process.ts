@@ -77,7 +77,8 @@ export class HostProcess extends Process {
   private files(clock: Clock): Files {
     const disk = durableFiles(this.disk, PATHS);
     const mayChange = (path: string): boolean => {
-      if (this.isAlive && --this.changesLeft < 0) {
+      // A lease is no part of the change that a kill cuts off.
+      if (this.isAlive && !path.startsWith(`${PATHS.run}/operations`) && --this.changesLeft < 0) {
         this.host.log(`is killed before it changes ${path}`);
         this.kill();
       }

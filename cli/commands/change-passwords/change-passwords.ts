@@ -6,6 +6,7 @@ import { aws, placeOptions, roleNote } from "../../../client/cluster/aws-cli";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { hostOf, nodeNames } from "../../../client/cluster/nodes";
+import { operating, operationVariables } from "../../../client/cluster/operations";
 import { isHealthy, isStopped } from "../../../client/cluster/replicas";
 import { becomesHealthy } from "../../../client/cluster/service-control";
 import { machineLogin } from "../../../client/cluster/ssh/login";
@@ -51,10 +52,13 @@ export async function changePasswords(options: ChangeOptions): Promise<void> {
   let done: Prepared | undefined;
   await inSteps("change-passwords", options, async (steps) => {
     const prepared = await prepare(steps, options);
-    await carryOut(steps, prepared).catch((error: unknown) => {
-      progress("the services may be stopped, and stay so until you have run this command again");
-      throw error;
-    });
+    const names = [...prepared.change.services, ...prepared.change.jobs];
+    await operating(prepared.cluster, { kind: "change of passwords", names, signal: steps.signal }, () =>
+      carryOut(steps, prepared).catch((error: unknown) => {
+        progress("the services may be stopped, and stay so until you have run this command again");
+        throw error;
+      }),
+    );
     done = prepared;
   });
   if (done === undefined) return;
@@ -159,7 +163,7 @@ async function carryOut(steps: Steps, { cluster, change, groups, planned }: Prep
 
   progress("step 3 of 4: sending the passwords");
   // otherwise guard-masters refuses them
-  process.env.CDKTF_MESOS_NEW_PASSWORDS = "true";
+  Object.assign(process.env, { CDKTF_MESOS_NEW_PASSWORDS: "true" }, operationVariables());
   await steps.apply(planned);
   for (const group of groups) replaceAgents(group, steps.home.template);
 

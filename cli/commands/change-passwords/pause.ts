@@ -1,6 +1,6 @@
 /** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
-import * as path from "node:path";
 import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { Cause } from "../../../lib/contracts/requests/operations";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";
 import { NotDeployed } from "../../../client/cluster/not-deployed";
@@ -13,10 +13,7 @@ import {
 } from "../../../client/cluster/replicas";
 import { COMMAND, progress } from "../../../client/terminal/print";
 import { asRoot } from "../../../client/cluster/as-root";
-import { shellWord } from "../../../lib/contracts/shell-word";
-
-/** On each master, it lists the services and jobs that the command has stopped. A second run starts them, also from another computer. */
-const NOTE = "/var/lib/cdktf-mesos/stopped-for-passwords";
+import { currentCause } from "../../../client/cluster/operations";
 
 /** How many services are stopped or started at the same time. */
 const AT_ONCE = 6;
@@ -27,24 +24,19 @@ export interface Workloads {
   readonly jobs: readonly string[];
 }
 
-/**
- * Leaves out services that have completed, and everything that the user has stopped.
- *
- * @param noted names that an interrupted run has stopped
- */
+/** Leaves out services that have completed, and everything that the user has stopped. Those that an interrupted run has stopped count. */
 export function workloadsAmong(
   replicas: readonly ReplicaStatus[],
-  declarations: readonly Pick<Declaration, "name" | "isJob" | "isPaused">[],
-  noted: readonly string[],
+  declarations: readonly Pick<Declaration, "name" | "isJob" | "isPaused" | "pausedFor">[],
 ): Workloads {
-  const active = replicas.filter(
-    (one) => noted.includes(one.service) || !(isStopped(one) || hasCompleted(one)),
-  );
+  const active = replicas.filter((one) => isOwn(one.stopped_for) || !(isStopped(one) || hasCompleted(one)));
   const jobs = declarations.filter(
-    ({ name, isJob, isPaused }) => isJob && (!isPaused || noted.includes(name)),
+    ({ isJob, isPaused, pausedFor }) => isJob && (!isPaused || isOwn(pausedFor)),
   );
   return { services: [...new Set(active.map(({ service }) => service))], jobs: jobs.map(({ name }) => name) };
 }
+
+const isOwn = (cause?: Cause): boolean => cause?.kind === "change of passwords";
 
 /**
  * Asks the masters.
@@ -54,10 +46,10 @@ export function workloadsAmong(
 export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
   const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
   const replicas = await installedReplicas(cluster);
-  const noted = await onMasters(cluster, `[ ! -e ${NOTE} ] || cat ${NOTE}`);
-  const workloads = workloadsAmong(replicas, declarations, noted);
+  const workloads = workloadsAmong(replicas, declarations);
+  const isRepeated = declarations.some(({ pausedFor }) => isOwn(pausedFor));
   // After an interruption, or without Mesos, only this command can bring the cluster back.
-  if (noted.length === 0 && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
+  if (!isRepeated && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
     await requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
   return workloads;
 }
@@ -100,9 +92,6 @@ function noneWithoutLauncher(error: Error): [] {
 
 /** Stops the tasks cleanly, while the old passwords still work. */
 export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
-  const names = [...workloads.services, ...workloads.jobs].map(shellWord).join(" ");
-  const write = [`mkdir -p ${path.dirname(NOTE)}`, `printf '%s\\n' ${names} >${NOTE}.new`];
-  await onMasters(cluster, ...write, `sync ${NOTE}.new`, `mv ${NOTE}.new ${NOTE}`);
   // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
   if (await mesosAnswers(cluster)) await forEach(cluster, "pause", workloads);
   else progress("  Mesos does not answer, so no task can be stopped; going on");
@@ -112,12 +101,13 @@ export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloa
 export async function stopMesos(cluster: DeployedCluster): Promise<void> {
   const stop =
     "[ ! -e /etc/systemd/system/zookeeper.service ] || systemctl stop mesos-master.service zookeeper.service";
-  await onMasters(cluster, stop, "rm -rf /var/lib/zookeeper/version-2");
+  await Promise.all(
+    cluster.masters.map((host) => asRoot(cluster, host, [stop, "rm -rf /var/lib/zookeeper/version-2"])),
+  );
 }
 
-export async function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
-  await forEach(cluster, "resume", workloads);
-  await onMasters(cluster, `rm -f ${NOTE}`);
+export function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
+  return forEach(cluster, "resume", workloads);
 }
 
 function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
@@ -134,15 +124,12 @@ async function forEach(
   { services, jobs }: Workloads,
 ): Promise<void> {
   const [names, problems] = [[...jobs, ...services], new Set<string>()];
+  const params = request === "pause" ? { cause: currentCause() } : { isOfOperation: true };
   const work = async (): Promise<void> => {
     for (let name; (name = names.shift()) !== undefined;)
-      for (const { host, error } of await mastersOf(cluster).each(request, { name }))
+      for (const { host, error } of await mastersOf(cluster).each(request, { name, ...params }))
         if (error) problems.add(`${host}${error.isMissed ? " could not be reached" : ""}: ${error.message}`);
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
   if (problems.size > 0) throw new Error([...problems].join("; "));
-}
-
-async function onMasters(cluster: DeployedCluster, ...commands: string[]): Promise<string[]> {
-  return (await Promise.all(cluster.masters.map((host) => asRoot(cluster, host, commands)))).flat();
 }

@@ -7,6 +7,7 @@ import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { buildsAndChecks } from "../../deploy/prepare-first";
 import { hostOf } from "../../../client/cluster/nodes";
+import { operating } from "../../../client/cluster/operations";
 import { askJobs } from "../../../client/cluster/jobs";
 import { askReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { firstLine, outputOf } from "../../../client/cluster/ssh/stream";
@@ -67,7 +68,9 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
     // Their plans need the volumes. No task has been stopped yet.
     for (const runner of runners) await prepare(runner, edits);
     const cluster = await project.cluster();
-    for (const task of tasks) await moveTask(cluster, task);
+    await operating(cluster, { kind: "move", names: edits.intended }, async () => {
+      for (const task of tasks) await moveTask(cluster, task);
+    });
   } catch (error) {
     progress(
       "run move-data again before you deploy: a deploy would restart tasks without the data that is not moved yet",

@@ -1,5 +1,6 @@
 /** Restores a disk on AWS from an EBS snapshot. */
 import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
+import { operationVariables } from "../../../client/cluster/operations";
 import { allowingLoss, volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
@@ -26,11 +27,10 @@ export async function restoreDisk(
         `To keep it, first run: npx ${COMMAND} backup ${name}. Then add --accept`,
     );
   }
-  const runner = StackRunner.open(project.folder, volume.stack ?? project.stack).withEnvironment(
-    allowingLoss([volume], snapshot),
-  );
+  const stack = StackRunner.open(project.folder, volume.stack ?? project.stack);
   await holdingVolume(cluster, volume, { kind: "restore" }, (held) =>
     withLateStop(cluster, services, [held], async (stop) => {
+      const runner = stack.withEnvironment({ ...allowingLoss([volume], snapshot), ...operationVariables() });
       const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
       await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
     }),

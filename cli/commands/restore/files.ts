@@ -1,5 +1,6 @@
 /** Lists and restores backups in restic, and undoes that. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { declaredReplicas, isStopped } from "../../../client/cluster/replicas";
 import { isBlank } from "../../../client/cluster/ssh/run";
 import { Interrupted } from "../../../client/cluster/ssh/stream";
 import { describeBackup, describeTime } from "../../../client/cluster/volumes/backup-lines";
@@ -54,11 +55,16 @@ export interface RestoreOptions extends SynthOptions {
   readonly autoApprove?: boolean;
 }
 
-/** Waits until the services are healthy, and then prints a line of success. Otherwise it sets the exit code to 1, and returns false. */
+/** Waits until the started services are healthy, and prints a line of success. Otherwise it sets the exit code to 1, and returns false. */
 export async function reportWhenHealthy({ cluster, services }: Target, success: string): Promise<boolean> {
-  for (const service of services) if (!(await becomesHealthy(cluster, service))) return false;
+  const stopped = (await declaredReplicas(cluster)).filter(isStopped).map(({ service }) => service);
+  const started = services.filter((service) => !stopped.includes(service));
+  for (const service of started) if (!(await becomesHealthy(cluster, service))) return false;
   print(success);
-  for (const service of services) await printDependents(cluster, service);
+  for (const service of services) {
+    if (started.includes(service)) await printDependents(cluster, service);
+    else print(`${service} is stopped; to start it: npx ${COMMAND} start ${service}`);
+  }
   return true;
 }
 
@@ -115,7 +121,8 @@ export async function restoreFiles(
 ): Promise<void> {
   const { cluster, volume } = target;
   const backup = await findBackup(target, id, options);
-  const isNamed = repositoryFor(volume, options.from) !== undefined;
+  // A variable may be left in the shell from other work, so only an option is consent.
+  const isNamed = options.from !== undefined;
   if (!isNamed) {
     progress(`${backup.repository.title} has the backup ${describeBackup(backup)}`);
     await confirmChange(target, "this backup", options);

@@ -18,7 +18,11 @@ export async function runJob(
   { isDependency = false } = {},
 ): Promise<number> {
   const masters = await mastersOf(cluster).leaderFirst();
-  const time = await masters.any("ask-run", { name, isOnce: isDependency });
+  const time = await masters.any(
+    "ask-run",
+    { name, isOnce: isDependency },
+    { onLog: (line) => progress(line) },
+  );
   // so that the run also happens if the leader fails now
   await masters.only(masters.hosts.slice(1)).each("ask-run", { name, time });
   // In a rehearsal, a job that cannot run succeeds, so that deploys can go on.

@@ -2,6 +2,7 @@ import { fstatSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { findHost } from "../../../client/cluster/nodes";
+import { newSignature } from "../../../client/cluster/releases/checkout";
 import { launchingMaster } from "../../../client/cluster/run-once";
 import { COMMAND, progress, warn } from "../../../client/terminal/print";
 import { enterTask, type Entry } from "../exec/enter-task";
@@ -23,8 +24,14 @@ export async function runService(
   session: Session,
 ): Promise<number> {
   const master = await launchingMaster(cluster);
+  const { person } = newSignature();
   const start = (more: Partial<OneOffRequest>) =>
-    new OneRun(cluster, master, { service: { ...request, isHeld: false, ...more } }, more.fill === "now");
+    new OneRun(
+      cluster,
+      master,
+      { service: { ...request, isHeld: false, ...more }, person },
+      more.fill === "now",
+    );
   let run = start({ isHeld: true, fill: "check" });
   if ((await run.held) === undefined && run.isUnfilled && !run.isInterrupted) {
     // This task gives new volumes the files and owners of the image.

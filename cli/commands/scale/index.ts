@@ -1,13 +1,24 @@
 import { Command, Option } from "commander";
 import { MOST_REPLICAS } from "../../../lib/contracts/definition-format";
-import type { CheckedService } from "../../../lib/contracts/requests/by-hand";
+import type { Signature } from "../../../lib/contracts/release-format";
+import type { CheckedService, ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
 import { cluster } from "../../../client/cluster/chosen-cluster";
-import { mastersOf } from "../../../client/cluster/launcher";
-import { declaredReplicas } from "../../../client/cluster/replicas";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import type { LauncherError } from "../../../client/cluster/launcher/session";
+import { operating } from "../../../client/cluster/operations";
+import {
+  declaredReplicas,
+  isStopped,
+  replicaName,
+  replicasOf,
+  type ReplicaStatus,
+} from "../../../client/cluster/replicas";
 import { becomesHealthy, printDependents } from "../../../client/cluster/service-control";
 import { clusterHelp } from "../../command-line/help";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { exitAtEndSignals } from "../../../client/terminal/interrupt";
+import { printable } from "../../../client/terminal/text";
 import { plural } from "../../../lib/contracts/plural";
 import { type Named, serviceName } from "../../../client/cluster/service-names";
 import { checkScale } from "./check";
@@ -39,7 +50,7 @@ export const command: Command = new Command("scale")
     "after",
     clusterHelp(
       "all have their number of replicas",
-      "a replica did not become healthy; the masters keep trying",
+      "a replica did not become healthy, and the masters keep trying; or somebody has changed the number meanwhile",
     ),
   )
   .action(scale);
@@ -48,24 +59,65 @@ async function scale(typed: readonly string[], { detach, dryRun }: Options): Pro
   const requests = typed.map(parseRequest);
   const deployed = await cluster();
   const numbers = Object.fromEntries(withFullNames(requests, await declaredReplicas(deployed)));
-  const { time, services } = await checkScale(deployed, numbers);
+  if (!dryRun)
+    return operating(deployed, { kind: "scale", names: Object.keys(numbers) }, () =>
+      change(deployed, numbers, detach),
+    );
+  for (const { name, replicas } of (await checkScale(deployed, numbers)).services)
+    print(`${name} can go from ${replicas} to ${plural(numbers[name] ?? 0, "replica")}`);
+}
+
+/** Scales services, and reports the numbers that they have afterwards. The exit code is 1 if one has another. */
+export async function change(
+  cluster: DeployedCluster,
+  numbers: ReplicaNumbers,
+  detach = false,
+): Promise<void> {
+  const { time, services } = await checkScale(cluster, numbers);
   const changes = services.map((one) => ({ ...one, next: numbers[one.name] ?? 0 }));
-  for (const { name, replicas, next } of changes) {
-    if (dryRun) print(`${name} can go from ${replicas} to ${plural(next, "replica")}`);
-    else if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
-  }
-  if (dryRun) return;
+  for (const { name, replicas, next } of changes)
+    if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
   exitAtEndSignals(
     `interrupted; the masters finish a change that they have received. To check, run: npx ${COMMAND} ps`,
   );
-  const { missed } = await mastersOf(deployed).all("scale", { numbers, time, by: newSignature() });
+  const by = newSignature();
+  const send = () => mastersOf(cluster).all("scale", { numbers, time, by });
+  // With the same time, a second request changes nothing. If that fails too, the doubt about the first one counts.
+  const { missed } = await send().catch((error: LauncherError) =>
+    error.code === "lost" ? send().catch(() => Promise.reject(error)) : Promise.reject(error),
+  );
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   for (const { next, ...service } of changes) {
     const { name } = service;
-    if (!detach && !(await becomesHealthy(deployed, name))) continue;
-    print(`${name} ${detach ? "gets" : "has"} ${plural(next, "replica")}${outlook(service, next)}`);
-    if (next > service.replicas) await printDependents(deployed, name);
+    if (!detach && !(await becomesHealthy(cluster, name))) continue;
+    const actual = detach ? next : replicaCount(await replicasOf(cluster, name));
+    const other = actual === next ? undefined : await changeAfter(cluster, name, by);
+    if (actual !== next && (other !== undefined || !service.scalesByLoad)) {
+      warn(
+        `${name} has ${plural(actual, "replica")}, not ${next}, because ${other ?? "it was changed"} meanwhile`,
+      );
+      process.exitCode = 1;
+      continue;
+    }
+    print(`${name} ${detach ? "gets" : "has"} ${plural(actual, "replica")}${outlook(service, actual)}`);
+    if (next > service.replicas) await printDependents(cluster, name);
   }
+}
+
+function replicaCount(replicas: readonly ReplicaStatus[]): number {
+  return new Set(replicas.filter((one) => !isStopped(one)).map(replicaName)).size;
+}
+
+/** Like `alice ran scale web=1`, if the last change of a service is not this command's. */
+async function changeAfter(
+  cluster: DeployedCluster,
+  name: string,
+  own: Signature,
+): Promise<string | undefined> {
+  const { releases } = await askAny(cluster, "releases", {});
+  const last = releases.findLast(({ tasks }) => tasks.some((one) => one.name === name));
+  if (last?.person === undefined || last.id === own.id) return undefined;
+  return printable([last.person, "ran", last.action, last.detail].filter(Boolean).join(" "));
 }
 
 function outlook({ scalesByLoad, declared }: CheckedService, replicas: number): string {

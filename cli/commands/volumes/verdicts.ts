@@ -71,6 +71,7 @@ function reasonToKeep(
 ): string | undefined {
   const { kind, isDamaged, isMounted } = one;
   if (isDamaged) return "its volume lacks its data, or is being restored";
+  if (one.isAwaitingRestore) return "a restore is unfinished; run it again, or undo it with restore --undo";
   const users = uses.filter(({ purpose }) => purpose !== "rollback").map(({ name }) => name);
   if (users.length > 0) return `used by ${[...new Set(users)].sort().join(", ")}`;
   if (uses[0] !== undefined) return `${uses[0].name} may return to it, until its update has succeeded`;

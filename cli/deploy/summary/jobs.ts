@@ -1,3 +1,4 @@
+import { stoppedText } from "../../../lib/contracts/requests/operations";
 import { byName, recordedSpecs, triggersOf } from "./changes";
 import { newVolumeHost, withMasters, withState } from "./comparison";
 import { arrival } from "./moves";
@@ -47,7 +48,7 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const [before, after] = triggersOf(resource);
   const resumption = before.unstarted
     ? "starts its schedule"
-    : "it was stopped by hand, and this deploy resumes it";
+    : `it was ${stoppedText(declaration?.pausedFor)}, and this deploy resumes it`;
   const reasons = [
     ...moves,
     ...(comparison?.reasons ?? []),

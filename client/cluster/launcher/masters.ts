@@ -1,4 +1,5 @@
 import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import { COMMAND } from "../../terminal/print";
 import { LauncherError, type Listeners } from "./session";
 
 /** Sends a request to the launcher of one master. @throws LauncherError */
@@ -92,6 +93,11 @@ export function settled<Result>(answers: readonly Answer<Result>[]): { results: 
   const errors = answers.flatMap(({ error }) => error ?? []);
   const failures = errors.filter(({ isMissed }) => !isMissed);
   if (failures.length > 0) throw joined(failures);
+  const lost = errors.find(({ code }) => code === "lost");
+  if (errors.length === answers.length && lost !== undefined) {
+    const doubt = `the connection broke before the answer, so it is not known whether the change was made; to check, run: npx ${COMMAND} status`;
+    throw new LauncherError(lost.host, lost.code, `${lost.host}: ${lost.message}; ${doubt}`);
+  }
   if (errors.length === answers.length) throw joined(errors);
   const results = answers.flatMap((answer) => (answer.error === undefined ? [answer.result] : []));
   return { results, missed: errors.map(({ host }) => host) };

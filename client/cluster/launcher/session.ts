@@ -8,6 +8,7 @@ import type {
   LogTopic,
   RequestMessage,
 } from "../../../lib/contracts/requests/messages";
+import { OPERATION_VARIABLE } from "../../../lib/contracts/requests/operations";
 
 /** Why a request has no answer. */
 export type ConnectionFault =
@@ -126,11 +127,11 @@ export class Session {
       this.pending.set(id, { line: "", listeners, resolve, reject }),
     );
     this.channel.hold?.(true);
-    send({ id, format: FORMAT, request, params, silenceSec });
+    send({ id, format: FORMAT, request, params, silenceSec, operation: process.env[OPERATION_VARIABLE] });
     const cancel = (): void => send({ id, cancel: true });
     if (signal?.aborted) cancel();
     signal?.addEventListener("abort", cancel);
-    const beat = silenceSec && setInterval(() => this.channel.write("\n"), (silenceSec * 1000) / 6);
+    const beat = silenceSec && setInterval(() => this.channel.write("\n"), (silenceSec * 1000) / 6).unref();
     return answer.finally(() => {
       clearInterval(beat);
       signal?.removeEventListener("abort", cancel);

@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { COMMAND, progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { relieve, reuse } from "../machines/relieve";
-import { askReplicas, declaredReplicas, isStopped } from "../replicas";
+import { askReplicas, isStopped } from "../replicas";
 import { outputOf } from "../ssh/stream";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
 import { startEmpty, startVolumeData, switchData, unpack } from "./volume-data";
@@ -43,13 +43,16 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   const unsaved: DeployedVolume[] = [];
   for (const one of acceptLoss ? [] : unlisted) if (!(await hasCurrentCopy(old, one))) unsaved.push(one);
   refuseLoss(unsaved);
-  const { services, stopped } = await usersIfKnown(old, folders, acceptLoss);
+  // The only master may be lost together with the agent. Its successor starts all services.
+  const services = await usersOf(old, folders).catch((error: Error) =>
+    acceptLoss ? [] : Promise.reject(error),
+  );
   try {
     const intact = folders.filter(({ seen }) => seen.state === "ok");
     await replace(folders, () => holdingVolumes(old, intact, MOVE, () => save(old, intact)));
   } catch (error) {
     await cluster()
-      .then((now) => finishCarrying(now, true, stopped))
+      .then((now) => finishCarrying(now, true))
       .catch((other: Error) => progress(other.message));
     for (const one of folders.filter(copyOf))
       progress(
@@ -72,13 +75,8 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
  * Finishes an interrupted run on the agents that answer: restores the saved data, and starts the services.
  *
  * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so copies are kept
- * @param stopped the services that stay stopped
  */
-export async function finishCarrying(
-  cluster: DeployedCluster,
-  justFailed = false,
-  stopped: readonly string[] = [],
-): Promise<void> {
+export async function finishCarrying(cluster: DeployedCluster, justFailed = false): Promise<void> {
   const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(fs.existsSync));
   const left = (await askVolumes(cluster, begun)).filter(isListed);
   if (left.length === 0) return;
@@ -86,33 +84,10 @@ export async function finishCarrying(
     if (volume.seen.state === "no-data") await putBack(cluster, volume);
     if (fs.existsSync(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
   }
-  const services = (await usersOf(cluster, left)).filter((name) => !stopped.includes(name));
-  await startUsers(cluster, services, left);
+  await startUsers(cluster, await usersOf(cluster, left), left);
   for (const volume of left) {
     if (justFailed) fs.rmSync(partFile(volume), { force: true });
     else forget(volume);
-  }
-}
-
-/**
- * The services to start afterwards, and those that the user has stopped. The only master may be lost together with the agent. Its
- * successor starts all services.
- */
-async function usersIfKnown(
-  cluster: DeployedCluster,
-  volumes: readonly DeployedVolume[],
-  acceptLoss: boolean,
-): Promise<{ services: string[]; stopped: string[] }> {
-  try {
-    // An interrupted run has stopped them itself.
-    const isRepeated = volumes.some((one) => filesOf(one).some(fs.existsSync));
-    const stopped = isRepeated
-      ? []
-      : (await declaredReplicas(cluster)).filter(isStopped).map(({ service }) => service);
-    return { services: (await usersOf(cluster, volumes)).filter((name) => !stopped.includes(name)), stopped };
-  } catch (error) {
-    if (acceptLoss) return { services: [], stopped: [] };
-    throw error;
   }
 }
 

@@ -1,18 +1,17 @@
 /**
- * Lets one operation at a time run on a volume, from whichever computer.
+ * Lets one operation at a time run on a volume. Besides its lease on the masters, it has a lock on the agent, which also keeps scheduled
+ * backups away, and works while no master answers.
  *
- * A session of the script `volume-data` keeps a lock on the agent, so that lock ends with the command. The session may also end too
+ * A session of the script `volume-data` keeps that lock, so it ends with the command. The session may also end too
  * early. Each step that changes the volume therefore names its operation, and the script refuses it once another has had the lock.
  */
 import { randomBytes } from "node:crypto";
 import { progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
+import { type Intent, operating } from "../operations";
 import { firstLine } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import { type HeldVolume, startLockSession } from "./volume-data";
-
-/** The name of an operation in messages. */
-export type OperationKind = "backup" | "restore" | "recovery" | "move" | "deletion";
 
 /** How often the session hears from this process, in milliseconds. It gives the lock up after two silent minutes. */
 const ALIVE_MS = 20_000;
@@ -20,22 +19,44 @@ const ALIVE_MS = 20_000;
 /** The answer of the script's step `keep-turn`. */
 interface Turn {
   readonly isHeld?: boolean;
-  readonly holder?: OperationKind | "";
+  readonly holder?: string;
 }
 
 /** An operation on volumes. */
-export interface Operation {
-  readonly kind: OperationKind;
-  /** Ends the wait for another operation. */
-  readonly signal?: AbortSignal;
-}
+export type Operation = Omit<Intent, "volumes">;
 
 /**
- * Does some work while no other operation can run on a volume. A backup waits for any other operation, and any other for a backup.
+ * Does some work while no conflicting operation can run on these volumes or their services.
  *
- * @throws Error if another operation is changing the volume, and this one would too
+ * @throws Error if one runs, and this one does not wait for it
  */
-export async function holdingVolume<T>(
+export function holdingVolumes<T>(
+  cluster: DeployedCluster,
+  volumes: readonly DeployedVolume[],
+  operation: Operation,
+  work: (volumes: HeldVolume[]) => Promise<T>,
+): Promise<T> {
+  const lockAll = ([first, ...others]: readonly DeployedVolume[], held: HeldVolume[]): Promise<T> =>
+    first === undefined
+      ? work(held)
+      : locking(cluster, first, operation, (one) => lockAll(others, [...held, one]));
+  if (volumes.length === 0) return work([]);
+  return operating(cluster, { ...operation, volumes: volumes.map(({ name }) => name) }, () =>
+    lockAll(volumes, []),
+  );
+}
+
+/** The same for one volume. */
+export function holdingVolume<T>(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  operation: Operation,
+  work: (volume: HeldVolume) => Promise<T>,
+): Promise<T> {
+  return holdingVolumes(cluster, [volume], operation, ([held]) => work(held as HeldVolume));
+}
+
+async function locking<T>(
   cluster: DeployedCluster,
   volume: DeployedVolume,
   { kind, signal }: Operation,
@@ -51,29 +72,11 @@ export async function holdingVolume<T>(
       if (isHeld) return await work(held);
       await session.ended;
       // An operation that is cleaning up has no name any more.
-      const other = holder || undefined;
-      if (other !== undefined && other !== "backup" && kind !== "backup")
-        throw new Error(
-          `a ${other} of ${volume.name} is running; wait until it has ended, and run this command again`,
-        );
-      if (tries === 0) progress(`waiting for a running ${other ?? "operation"} of ${volume.name}`);
+      if (tries === 0) progress(`waiting for a running ${holder || "operation"} of ${volume.name}`);
     } finally {
       clearInterval(alive);
       session.input.end();
       await session.ended.catch(() => undefined);
     }
   }
-}
-
-/** The same for several volumes. */
-export function holdingVolumes<T>(
-  cluster: DeployedCluster,
-  [first, ...others]: readonly DeployedVolume[],
-  operation: Operation,
-  work: (volumes: HeldVolume[]) => Promise<T>,
-): Promise<T> {
-  if (first === undefined) return work([]);
-  return holdingVolume(cluster, first, operation, (one) =>
-    holdingVolumes(cluster, others, operation, (rest) => work([one, ...rest])),
-  );
 }

@@ -6,6 +6,7 @@ import { askJobs } from "../jobs";
 import { mastersOf } from "../launcher";
 import { settled } from "../launcher/masters";
 import type { LauncherError } from "../launcher/session";
+import { currentCause } from "../operations";
 import { declaredReplicas } from "../replicas";
 import { Interrupted } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
@@ -41,7 +42,7 @@ async function jobsOf(cluster: DeployedCluster, volumes: readonly DeployedVolume
 /** @throws Error if a master cannot be reached, because it may start the service again */
 export async function pause(cluster: DeployedCluster, service: string): Promise<void> {
   progress(`stopping ${service}`);
-  const { missed } = await mastersOf(cluster).all("pause", { name: service });
+  const { missed } = await mastersOf(cluster).all("pause", { name: service, cause: currentCause() });
   if (missed.length === 0) return;
   throw new Error(
     `${service} must stop on all masters, but ${missed.join(", ")} cannot be reached; repair that first`,
@@ -63,7 +64,10 @@ export async function stopUsers(
   for (const { host, resource } of volumes) await volumeData(cluster, host, "await-end", resource);
 }
 
-/** Starts them again with the files of the last deploy, without waiting for them. A master that was just replaced does not have them yet. */
+/**
+ * Starts them again with the files of the last deploy, without waiting for them. Those that were stopped by hand stay stopped. A master
+ * that was just replaced does not have them yet.
+ */
 export async function startUsers(
   cluster: DeployedCluster,
   services: readonly string[],
@@ -75,11 +79,15 @@ export async function startUsers(
 }
 
 async function start(cluster: DeployedCluster, service: string): Promise<void> {
-  progress(`starting ${service}`);
-  const answers = await mastersOf(cluster).each("resume", { name: service });
+  const answers = await mastersOf(cluster).each("resume", { name: service, isOfOperation: true });
   const isNew = ({ code }: LauncherError) => code === "not-installed" || code === "no-launcher";
   settled(
     answers.map((one) => (one.error && isNew(one.error) ? { host: one.host, result: undefined } : one)),
+  );
+  progress(
+    answers.some(({ result }) => result?.staysStopped)
+      ? `${service} stays stopped, because it was stopped by hand`
+      : `starting ${service}`,
   );
 }
 

@@ -1,19 +1,24 @@
 /** The changes that users make outside a deploy. Those of a service or a job go to all masters. */
 import type { HandOver } from "../hand-over-format";
 import type { Signature } from "../release-format";
+import type { Cause } from "./operations";
 
 /** Each goes to all masters. */
 export interface ByHandRequests {
   /**
    * Stops every replica of a service, until `resume` or a deploy starts it. A reboot does not. It also ends the run of a job, and holds
-   * back the next ones.
+   * back the next ones. A stop by hand replaces that of an operation, which has a `cause`.
    */
-  pause: { params: { name: string }; result: undefined };
+  pause: { params: { name: string; cause?: Cause }; result: undefined };
   /**
    * Starts a service again, after `pause`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due.
-   * Replicas of a stopped service that have failed for good start only with `isRestart`.
+   * Replicas of a stopped service that have failed for good start only with `isRestart`. With `isOfOperation`, it undoes only the stop
+   * of an operation.
    */
-  resume: { params: { name: string; isRestart?: boolean }; result: undefined };
+  resume: {
+    params: { name: string; isRestart?: boolean; isOfOperation?: boolean };
+    result: { staysStopped: true } | undefined;
+  };
   /** Ends one replica if this master leads, so that it restarts only once. The launcher starts it again, also if it has completed. */
   "restart-replica": { params: { replica: string }; result: undefined };
   /** Reports what keeps services from having these numbers of replicas. It changes nothing. */

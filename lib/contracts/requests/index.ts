@@ -3,6 +3,7 @@ import type { AgentRequests, ByHandRequests } from "./by-hand";
 import type { DeployRequests } from "./deploys";
 import type { LogRequests } from "./logs";
 import type { ImageStoreRequests } from "./image-store";
+import type { OperationRequests } from "./operations";
 import type { ReleaseRequests } from "./releases";
 import type { ReportRequests } from "./reports";
 import type { RunOnceRequests } from "./run-once";
@@ -14,6 +15,7 @@ export type Requests = AgentRequests &
   ByHandRequests &
   DeployRequests &
   LogRequests &
+  OperationRequests &
   ReleaseRequests &
   ReportRequests &
   RunOnceRequests &

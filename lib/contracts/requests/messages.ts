@@ -16,6 +16,8 @@ export interface RequestMessage {
   readonly params: unknown;
   /** The request is cancelled if the client sends no line for this long. An empty one will do. */
   readonly silenceSec?: number;
+  /** The id of the operation that has started the client; see `OPERATION_VARIABLE`. */
+  readonly operation?: string;
 }
 
 /** Ends a request that waits or follows. It is still answered. A change goes on. */
@@ -25,7 +27,7 @@ export interface CancelMessage {
 }
 
 /** The topic of a log line that a client may hide or reword. */
-export type LogTopic = "routine" | "leaving-routes";
+export type LogTopic = "routine" | "leaving-routes" | "operation";
 
 /** A line from the launcher. `id` is that of its request. */
 export type LauncherMessage =
@@ -43,6 +45,8 @@ export type ErrorCode =
   | "failed"
   | "bad-request"
   | "other-format"
+  /** A conflicting operation is running. */
+  | "busy"
   /** No leading Mesos master answers. */
   | "no-leader"
   /** This master has no definition of the service or job. */

@@ -13,6 +13,8 @@ export interface RunOnceRequests {
 export type RunOnce = ({ readonly service: OneOffRequest } | { readonly definition: object }) & {
   /** After this many seconds, including the pull of the image, the task is ended. */
   readonly limitSec?: number;
+  /** For the message to those whose operations must wait for it. */
+  readonly person?: string;
 };
 
 /** Output of the task, or the place of its container. */

@@ -1,6 +1,7 @@
 /** The state of replicas and jobs. `status --json` prints these keys, and scripts of users read them. */
 import type { LiveTask } from "../release-format";
 import type { Scale } from "../scale-format";
+import type { Cause } from "./operations";
 
 /** A definition on a master, and what Mesos runs of the same replica. */
 export interface ReplicaStatus {
@@ -13,7 +14,7 @@ export interface ReplicaStatus {
   readonly image: string | null;
   /** The release that has brought the version that it should run. Absent if the master has recorded none. */
   readonly release?: Pick<LiveTask, "time" | "action" | "person" | "commit" | "project">;
-  /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. */
+  /** `inactive` if it was stopped or has completed, `failed` if Mesos has refused it. */
   readonly unit: "active" | "inactive" | "failed";
   readonly restarts: number;
   /** The last state of the task that the launcher saw; empty before the first. */
@@ -42,6 +43,8 @@ export interface ReplicaStatus {
   readonly completed?: string;
   /** Only present if it has completed and was also stopped by hand, which `unit` cannot show. */
   readonly stopped?: boolean;
+  /** Only present if an operation such as a restore has stopped it. */
+  readonly stopped_for?: Cause;
   /** The services and jobs in its `restartWith`, if there are any. */
   readonly restarts_with?: readonly string[];
   /** Absent if it has no routes. */

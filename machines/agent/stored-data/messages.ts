@@ -41,6 +41,8 @@ export interface Stored {
   readonly isMounted: boolean;
   /** Whether its volume lacks its data or its disk, or a restore is switching its folders. */
   readonly isDamaged: boolean;
+  /** Whether it is old data of a volume whose restore has not reported its success. */
+  readonly isAwaitingRestore?: boolean;
 }
 
 export interface Measured extends Stored {

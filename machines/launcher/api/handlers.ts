@@ -32,6 +32,7 @@ import { releaseService } from "../commands/services/release-service";
 import { holdSecrets } from "../commands/upload";
 import { handOver } from "../hand-over/command";
 import { declareAliases } from "../names/publisher";
+import { holdOperation } from "../operations/requests";
 import { RELEASE_HANDLERS } from "../releases/requests";
 import { checkScale, scaleServices } from "../scaling/commands";
 import { nodeLargeFiles } from "../system/large-files";
@@ -74,6 +75,7 @@ export const HANDLERS: Handlers<Requests> = {
   "check-scale": checkScale,
   "drain-agent": { run: (context, { address }) => drainAgent(context, address) },
   "hand-over": handOver,
+  "hold-operation": holdOperation,
   "hold-starts": holdStarts,
   pause: pauseService,
   "relieve-agent": { run: (context, { address }) => relieveAgent(context, address) },

@@ -11,6 +11,7 @@ import { parseJson } from "../../runtime/model/definition";
 import type { Host, Session, SessionPeer } from "../../runtime/system/ports";
 import type { Context, LauncherClient } from "../commands/command";
 import { FORMAT_REFUSAL } from "../commands/format-guard";
+import { leased } from "../operations/requests";
 import { type Handler, type Handlers, Refusal } from "./handler";
 
 /** Answers the requests of one client. They run concurrently. */
@@ -66,7 +67,10 @@ export class ApiSession implements Session {
         this.isOpen = false;
         return this.peer.decline();
       }
-      const result = await handler.run(this.contextOf(message), params, (event) => this.send({ id, event }));
+      const context = this.contextOf(message);
+      const result = await leased(context, { request: message.request, params, id: message.operation }, () =>
+        handler.run(context, params, (event) => this.send({ id, event })),
+      );
       this.send({ id, result });
     } catch (error) {
       const code = error instanceof Refusal ? error.reason : "failed";

@@ -3,16 +3,16 @@ import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import type { Host } from "../../runtime/system/ports";
 import { formerHashes, type Job, jobFile } from "../jobs/job-files";
 import { lineOf } from "../jobs/runs";
+import { readPause } from "../model/pause";
 import { currentPinWord } from "../pins/current";
 import { readHandOver } from "./files";
 
 export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }: Job): HandOver {
-  const paused = host.files.read(jobFile(host, name, "paused"));
   return {
     name,
     hash,
     pin: currentPinWord(host, name),
-    pausedAt: paused === undefined ? undefined : Number(paused) || 0,
+    pausedAt: readPause(host, jobFile(host, name, "paused"))?.at,
     job: { declaredAt, asked, former: formerHashes(host, name), runs: runs.map(lineOf).join("") },
   };
 }

@@ -5,7 +5,7 @@
  * - `JOB.job`: a `JobRecord`.
  * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
  * - `JOB.former`: the hashes that its definition had before it moved, one a line.
- * - `JOB.paused`: no run may start, while its volumes are restored or moved.
+ * - `JOB.paused`: no run may start, as while its volumes are restored; see model/pause.ts.
  * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
  *
  * For commands, the process also writes why runs do not start: see `statusFiles`.

@@ -1,3 +1,4 @@
+import { stoppedText } from "../../../lib/contracts/requests/operations";
 import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import { fillId, type TaskId } from "../../runtime/model/ids";
 import type { View } from "../../runtime/model/view";
@@ -11,6 +12,7 @@ import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
 import { notEnded, volumesObstacle } from "../services/volumes";
+import { readPause } from "../model/pause";
 import { isPaused, jobFile, readJobDefinition } from "./job-files";
 
 export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted" | "line">;
@@ -21,9 +23,6 @@ export type Outcome =
   | { readonly kind: "refused"; readonly why: string };
 
 const NO_ROOM = "no agent has room for it";
-
-const PAUSED =
-  "it is stopped while its volumes are restored or moved. If that was interrupted, repeat it, or run the job by hand";
 
 /**
  * Starts one run. Only the leader whose agents were asked gets it: if this machine is paused and another leader starts the run meanwhile,
@@ -38,7 +37,8 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
     isDamaged(host, one),
   );
   if (damaged !== undefined) return refused(damageText(damaged));
-  if (isPaused(host, service)) return refused(PAUSED);
+  const pause = readPause(host, jobFile(host, service, "paused"));
+  if (pause) return refused(`it is ${stoppedText(pause.cause)}; if it stays so, run the job by hand`);
   if (areJobsHeld(host)) return refused("the master is about to be replaced");
   const definition = { ...pinned(host, service, installed, launcher.view), task_id: { value: id } };
   if ((definition.container?.volumes ?? []).length === 0)

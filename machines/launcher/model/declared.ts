@@ -4,7 +4,7 @@
  * - `TASK.json`: a definition, with its spec and its secrets. During an update, a replica has several.
  * - `TASK.completion`: its last run that has exited with 0, or has failed for good; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
- * - `NAME.paused`: the service was stopped by hand, at this time if the file is not empty.
+ * - `NAME.paused`: the service was stopped; see pause.ts.
  * - `NAME.served`: the service is no one-time step; see services/served.ts.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
@@ -12,6 +12,7 @@
  * - `NAME.scale`: how many of its replicas run, if not all do; see scale.ts.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
+import type { Cause } from "../../../lib/contracts/requests/operations";
 import type { Scale } from "../../../lib/contracts/scale-format";
 import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
@@ -20,6 +21,7 @@ import type { Host, Store } from "../../runtime/system/ports";
 import { readAmendment } from "./amendment";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
+import { readPause } from "./pause";
 import { readScale } from "./scale";
 import { readVolumeUse, withShares } from "./volume-use";
 
@@ -61,6 +63,8 @@ export interface Service {
   readonly isPaused: boolean;
   /** When it was stopped, in seconds since 1970, or 0 if that is unknown. */
   readonly pausedAt: number;
+  /** Only present if an operation has stopped it. */
+  readonly pausedFor?: Cause;
   /** Whether it has a previous version: an update has begun, and is not complete. */
   readonly hasPrevious: boolean;
   /** Only present if it has `restartsIfServed`, and a task of it has run for a while. */
@@ -172,13 +176,14 @@ function serviceOf(host: Store, name: string, files: readonly string[]): Service
   }
   for (const path of damaged) wanted.push(...guessedWanted(host, path, installed));
   const inOrder = (a: TaskId, b: TaskId): number => a.number - b.number || a.generation - b.generation;
-  const paused = host.files.read(`${host.paths.tasks}/${name}.paused`);
+  const paused = readPause(host, `${host.paths.tasks}/${name}.paused`);
   return {
     name,
     installed: installed.sort(inOrder),
     wanted: wanted.sort(inOrder),
     isPaused: paused !== undefined,
-    pausedAt: Number(paused) || 0,
+    pausedAt: paused?.at ?? 0,
+    ...(paused?.cause && { pausedFor: paused.cause }),
     hasPrevious: files.includes(`${name}.previous`),
     damaged,
     ...(files.includes(`${name}.served`) && { hasServed: true }),

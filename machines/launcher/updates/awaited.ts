@@ -1,4 +1,5 @@
 import type { UpdateWait } from "../../../lib/contracts/requests/deploys";
+import { stoppedText } from "../../../lib/contracts/requests/operations";
 import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
 import type { View } from "../../runtime/model/view";
 import { changing, type Context, Failure } from "../commands/command";
@@ -53,7 +54,9 @@ export class AwaitedUpdate {
     const { host, update } = this;
     const { name, isPaused } = this.service;
     if ((followsRestart || !isPaused) && host.files.exists(pausedFile(host, name)))
-      throw new Failure("it was stopped by hand meanwhile; to go on, start it or deploy again");
+      throw new Failure(
+        `it was ${stoppedText(readService(host, name).pausedFor)} meanwhile; to go on, start it or deploy again`,
+      );
     const [, hash, declaredAt] = host.files.read(wantedFile(host, `${name}-1`))?.split(" ") ?? [];
     const [first] = this.service.wanted;
     if (first?.number === 1 && Number(declaredAt) === first.declaredAt && hash !== first.hash)

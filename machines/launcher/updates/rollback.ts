@@ -1,4 +1,5 @@
 /** Whether a service may return to its previous version, and that return on this master. The caller holds the lock of the service. */
+import { stoppedText } from "../../../lib/contracts/requests/operations";
 import type { Version } from "../../../lib/contracts/requests/deploys";
 import { labelOf } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
@@ -24,7 +25,7 @@ export async function rollbackObstacle(context: Context, service: Service): Prom
   const update = currentUpdate(context, service);
   if (update === undefined && !service.hasPrevious) return undefined;
   // `start` continues the update.
-  if (service.isPaused) return "it was stopped by hand";
+  if (service.isPaused) return `it was ${stoppedText(service.pausedFor)}`;
   if (!update?.wasHealthy) return undefined;
   const writes = writesToVolume(wantedDefinitions(context, service)[0]);
   return writes ? "that version was healthy on a writable volume" : "that version was healthy";

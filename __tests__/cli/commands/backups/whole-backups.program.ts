@@ -1,6 +1,6 @@
 import { eventually } from "../../../rootfs/sandbox";
 import { createQuickRepository } from "../../../support/quick-repository";
-import { outputOf, signal, Site } from "./site";
+import { outputOf, Site } from "./site";
 
 /** Cuts an archive between two files, where tar sees no error. */
 const AT_HEADER = `head -c ${512 * 2 + 7 * (512 + 8704)}`;
@@ -77,27 +77,19 @@ describe("a backup of an earlier release that is cut off", () => {
   });
 });
 
-it("refuses a second restore while the first waits for the service", async () => {
+it("makes a backup wait for a restore, also if no master grants leases", async () => {
   site.storeUnsealed();
   site.fill("present");
   site.launcherScript("pause", ": >~/stopped-$1; until [[ -e ~/go ]]; do sleep 0.05; done");
-  const first = site.type("restore db");
+  const restore = site.type("restore db");
   await eventually(() => site.has("stopped-import"));
 
-  // If the second is not refused, it is interrupted while it unpacks.
-  site.moments.holdAfter("unpack", 1);
-  const second = site.type("restore db --from repository");
-  let hasEnded = false;
-  void second.ended.then(() => (hasEnded = true));
-  await eventually(() => hasEnded || site.moments.held !== undefined);
-  signal(-second.pid, "SIGINT");
-  site.moments.release();
-  const { stderr } = await second.ended;
   const backup = site.type("backup --to repository");
+  await eventually(() => site.steps().filter((step) => step === "keep-turn").length > 2);
   site.write("go", "");
 
-  expect([(await first.ended).code, (await backup.ended).code, site.content()]).toEqual([0, 0, "good"]);
-  expect(stderr).toContain("a restore of db is running; wait until it has ended");
+  expect([(await restore.ended).code, (await backup.ended).code, site.content()]).toEqual([0, 0, "good"]);
+  expect((await backup.ended).stderr).toContain("waiting for a running restore of db");
   expect(site.shell("restic dump latest /db.tar | tar -xO ./rows | uniq")).toBe("good\n");
 });
 

@@ -4,9 +4,7 @@ import { NotDeployed } from "../../../../client/cluster/not-deployed";
 import { missingProgram, onHost } from "../../../../client/cluster/ssh/run";
 import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/pause";
 import { answerRequests } from "../../../support/fake-launcher";
-import { asRoot } from "../../../../client/cluster/as-root";
 
-jest.mock("../../../../client/cluster/as-root");
 jest.mock("../../../../client/cluster/launcher/sessions");
 jest.mock("../../../../client/cluster/ssh/run");
 
@@ -16,22 +14,22 @@ const WORKLOADS: Workloads = { services: ["web"], jobs: ["backup"] };
 /** @param masters the names that each has: the job `backup` and services. One without a list has no launcher */
 function ask(
   masters: Record<string, string[] | undefined>,
-  { noted = [] as string[], mesosAnswers = true, stopped = false } = {},
+  { isRepeated = false, mesosAnswers = true, stopped = false } = {},
 ): Promise<Workloads> {
+  const cause = isRepeated ? { kind: "change of passwords" } : undefined;
   answerRequests((request, { mustAnswer }, host) => {
     const names = masters[host];
     if (names === undefined) throw new LauncherError(host, "no-launcher", "");
     if (mustAnswer && !mesosAnswers) throw new LauncherError(host, "no-leader", "");
     if (request === "declarations")
-      return names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped }));
+      return names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped, pausedFor: cause }));
     const unit = stopped ? "inactive" : "active";
     return names
       .filter((name) => name !== "backup")
-      .map((service) => ({ service, unit, state: "", mesos: [] }));
+      .map((service) => ({ service, unit, stopped_for: cause, state: "", mesos: [] }));
   });
   jest.mocked(onHost).mockResolvedValue({ host: "", status: 127, stdout: "", stderr: "" });
   jest.mocked(missingProgram).mockReturnValue(new NotDeployed());
-  jest.mocked(asRoot).mockResolvedValue(noted);
   return askWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
 }
 
@@ -49,7 +47,7 @@ describe("the services and jobs that change-passwords stops", () => {
   it("are not refused after an interruption, or if Mesos does not answer", async () => {
     const masters = { m1: ALL, m2: [], m3: [] };
 
-    expect(await ask(masters, { noted: ALL })).toEqual(WORKLOADS);
+    expect(await ask(masters, { isRepeated: true, stopped: true })).toEqual(WORKLOADS);
     expect(await ask(masters, { mesosAnswers: false })).toEqual(WORKLOADS);
   });
 

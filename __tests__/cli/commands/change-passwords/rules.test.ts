@@ -42,13 +42,16 @@ describe("the services and jobs that are stopped and started", () => {
   ];
 
   it("are not those that have completed, or that the user has stopped", () => {
-    expect(workloadsAmong(replicas, declarations, [])).toEqual({ services: ["web"], jobs: ["backup"] });
+    expect(workloadsAmong(replicas, declarations)).toEqual({ services: ["web"], jobs: ["backup"] });
   });
 
-  it("include those that an interrupted run has stopped, if they still exist", () => {
-    expect(workloadsAmong(replicas, declarations, ["stopped", "held", "removed"])).toEqual({
-      services: ["web", "stopped"],
-      jobs: ["backup", "held"],
-    });
+  it.each([
+    ["change of passwords", { services: ["web"], jobs: ["backup"] }],
+    ["restore", { services: [], jobs: [] }],
+  ] as const)("include those that were stopped only for an interrupted run: %s", (kind, expected) => {
+    const stopped = [{ service: "web", unit: "inactive", stopped_for: { kind } }] as ReplicaStatus[];
+    const held = [{ name: "backup", isJob: true, isPaused: true, pausedFor: { kind } }];
+
+    expect(workloadsAmong(stopped, held)).toEqual(expected);
   });
 });

@@ -10,9 +10,11 @@ import { saveNewSecret } from "../../../../cli/commands/change-passwords/secrets
 import { confirm } from "../../../../cli/deploy/apply";
 import { inSteps, type Steps } from "../../../../cli/deploy/steps";
 import { warn } from "../../../../client/terminal/print";
+import { answerRequests } from "../../../support/fake-launcher";
 import { rule } from "../safety-rules";
 
 jest.mock("../../../../client/cluster/aws-cli");
+jest.mock("../../../../client/cluster/launcher/sessions");
 jest.mock("../../../../client/cluster/service-control");
 jest.mock("../../../../client/cluster/ssh/run");
 jest.mock("../../../../cli/commands/change-passwords/pause");
@@ -91,6 +93,7 @@ async function play(
     .mockImplementation(async (_cluster, hosts) =>
       hosts.map((host) => ({ host, status: host === failing ? 255 : 0, stdout: "", stderr: "timed out" })),
     );
+  answerRequests(() => undefined);
   jest.mocked(confirm).mockImplementation(ask);
   jest.mocked(saveNewSecret).mockImplementation(() => (now.secret = "new"));
   jest.mocked(pause.askWorkloads).mockResolvedValue({ services: ["web"], jobs: [] });

@@ -228,6 +228,20 @@ it.each<[string, () => unknown]>([
   expect(await unused()).toEqual(["blog/volumes/old"]);
 });
 
+it("keeps the original data while a restore is unfinished, also if that began after the question", async () => {
+  deployBlog();
+  const [old, mark] = ["blog.before-20260101000000", "blog/unfinished-restore-data.before-20260101000000"];
+  write("blog/data.before-20260101000000/rows");
+  const inventory = await takeInventory(cluster);
+  const [chosen] = toDelete(inventory, [old]);
+
+  write(mark);
+
+  expect(await unused()).not.toContain(old);
+  await expect(deleteData(cluster, chosen as never, inventory.data)).rejects.toThrow("was not deleted");
+  expect(fs.existsSync(at("blog/data.before-20260101000000/rows"))).toBe(true);
+});
+
 it("keeps a folder that a container has mounted, although no master knows that", async () => {
   deployBlog();
   const before = await takeInventory(cluster);

@@ -26,6 +26,8 @@ export class Reported extends Error {}
 /** The launchers of a cluster as a step asks them, also while some masters reboot. It reports their logs. */
 export class Launchers {
   public readonly report: Surroundings["report"];
+  /** Whether a request has waited for another operation, such as a restore. */
+  public hasWaited = false;
   /** The leader first, once it is known. */
   private hosts: readonly string[];
   private readonly logged = new Set<string>();
@@ -142,7 +144,8 @@ export class Launchers {
   private readonly log = (text: string, _: string, topic?: LogTopic): void => {
     if (this.logged.has(text)) return;
     this.logged.add(text);
+    this.hasWaited ||= topic === "operation";
     const step = topic === "leaving-routes" ? "waiting until it gets no more requests" : undefined;
-    this.report({ text, isRoutine: topic !== undefined, step });
+    this.report({ text, isRoutine: topic !== undefined && topic !== "operation", step });
   };
 }

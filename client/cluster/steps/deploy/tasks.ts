@@ -33,6 +33,8 @@ export async function startService(
   await uploads?.ensure();
   const update = new UpdateStep(launchers, name, staysStopped ? undefined : application, uploads, service.by);
   const answers = await update.begin({ isService: true });
+  // A restore replaces them too.
+  if (launchers.hasWaited) await uploads?.ensure();
   // This computer's clock may be wrong, so it has no say.
   const generation = Math.max(...answers.map((one) => one.generation ?? 0));
   try {

@@ -61,11 +61,14 @@ export function survey(places: Places, { cluster, mounts }: Request): Stored[] {
 function withParts(home: string, mounts: readonly string[]): Stored[] {
   const volume = posix.basename(home);
   const isDamaged = lacksData(home) || attempt(() => fs.lstatSync(`${home}/.cdktf-mesos-next`)) !== undefined;
+  // The marks of client/cluster/volumes/old-data.ts.
+  const isUnfinished = namesIn(home).some((name) => name.startsWith("unfinished-"));
   // A disk, and the task that fills volumes, mount the folder itself.
   const mounted = mountsWithin(home).filter((one) => one !== "");
   const stored = (name: string, kind: Kind, part: string): Stored => {
     const isMounted = mounted.some((one) => liesIn(one, bytesOf(part)) || liesIn(bytesOf(part), one));
-    return { name, kind, path: posix.join(home, part), home, isMounted, isDamaged };
+    const kept = kind === "before-restore" && isUnfinished && { isAwaitingRestore: true };
+    return { name, kind, path: posix.join(home, part), home, isMounted, isDamaged, ...kept };
   };
   const wanted = mounts.flatMap((path) => moved(path, `${home}/data`) ?? []);
   const isOfCompose = () =>

@@ -3,7 +3,8 @@ import { generationAt } from "../../../../lib/contracts/generation";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
-import { isPaused, jobNames, readJob, readJobDefinition } from "../../jobs/job-files";
+import { isPaused, jobFile, jobNames, readJob, readJobDefinition } from "../../jobs/job-files";
+import { readPause } from "../../model/pause";
 import { readAmendment } from "../../model/amendment";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { readPolicy } from "../../protection/policies";
@@ -27,7 +28,7 @@ export const listDeclarations: Handler<"declarations"> = {
 
 function ofService(
   host: Host,
-  { name, wanted, installed, isPaused, scale }: Service,
+  { name, wanted, installed, isPaused, pausedFor, scale }: Service,
 ): Declaration | undefined {
   const [first] = wanted;
   if (first === undefined) return undefined;
@@ -37,6 +38,7 @@ function ofService(
     generation: first.declaredAt,
     ...versionIn(readDefinition(host, first.id)),
     isPaused,
+    pausedFor,
     replicas: Math.min(scale?.replicas ?? Infinity, wanted.length),
     scale,
     restartsOthers: installed.some(({ id, restarts }) => id === first.id && restarts.length > 0),
@@ -54,6 +56,7 @@ function ofJob(host: Host, name: string): Declaration {
     generation: generationAt(readJob(host, name)?.declaredAt || 0),
     ...versionIn(readJobDefinition(host, name)),
     isPaused: isPaused(host, name),
+    pausedFor: readPause(host, jobFile(host, name, "paused"))?.cause,
   };
 }
 

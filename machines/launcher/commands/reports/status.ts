@@ -135,6 +135,7 @@ function knownHere(
     left_by: leftBy(host, service.name),
     completed: isComplete ? task.completion?.framework : undefined,
     stopped: (isComplete && service.isPaused) || undefined,
+    stopped_for: service.pausedFor,
     restarts_with: followed.length > 0 ? followed : undefined,
     routed: task.isRouted,
     scale: service.scale,

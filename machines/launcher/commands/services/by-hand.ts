@@ -1,9 +1,11 @@
 /** The requests with which users stop, start and restart a service. */
 import { isName } from "../../../runtime/model/ids";
+import type { Host } from "../../../runtime/system/ports";
 import { type Handler, Refusal } from "../../api/handler";
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { revokeCompletion } from "../../model/completion";
 import { leads, readService } from "../../model/declared";
+import { pauseText, readPause } from "../../model/pause";
 import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, Failure, requireName } from "../command";
@@ -16,15 +18,21 @@ import { startTasks } from "./wanted";
 const unknown = (what: string): Failure =>
   new Refusal("not-installed", `${what}: this master has no definition of it; deploy it`);
 
+const pauseFileOf = (host: Host, name: string): string =>
+  isJob(host, name) ? jobFile(host, name, "paused") : pausedFile(host, name);
+
+function isStoppedByHand(host: Host, name: string): boolean {
+  const pause = readPause(host, pauseFileOf(host, name));
+  return pause !== undefined && pause.cause === undefined;
+}
+
 export const pauseService: Handler<"pause"> = {
-  async run(context, { name: given }) {
+  async run(context, { name: given, cause }) {
     const name = requireName(given);
     await changing(context, name, async () => {
       if (isJob(context, name) || readService(context, name).installed.length > 0) {
-        context.files.write(
-          isJob(context, name) ? jobFile(context, name, "paused") : pausedFile(context, name),
-          `${context.clock.now()}\n`,
-        );
+        if (cause === undefined || !isStoppedByHand(context, name))
+          context.files.write(pauseFileOf(context, name), pauseText({ at: context.clock.now(), cause }));
         await context.launcher.reload(name);
       }
       const left = await awaitGone(context, name);
@@ -42,13 +50,15 @@ export const resumeService: Handler<"resume"> = {
     !isJob(host, name) &&
     readScale(host, name)?.replicas !== 0 &&
     !host.files.exists(unstartedFile(host, name)),
-  async run(context, { name: given, isRestart }) {
+  async run(context, { name: given, isRestart, isOfOperation }) {
     const name = requireName(given);
-    await changing(context, name, async () => {
+    return changing(context, name, async () => {
+      if (isOfOperation && isStoppedByHand(context, name)) return { staysStopped: true };
       if (isJob(context, name)) {
         context.files.remove(jobFile(context, name, "paused"));
         context.files.remove(statusFiles(context).refusal(name));
-        return context.launcher.reload(name);
+        await context.launcher.reload(name);
+        return undefined;
       }
       const service = readService(context, name);
       const { scale } = service;
@@ -56,13 +66,14 @@ export const resumeService: Handler<"resume"> = {
       if (tasks.length === 0) throw unknown(name);
       // A restart begins here, and must be refused before any master ends a task.
       if (!service.isPaused) requireCurrent(context, service.wanted, await context.launcher.view(0, name));
-      if (scale?.replicas === 0)
+      if (scale?.replicas === 0 && !isOfOperation)
         writeScale(context, name, {
           ...scale,
           ...choiceOf(service, scale.declared, context.clock.now(), "it was started by hand"),
         });
       // Commands such as `restore` stop a service and start it again. That must not repeat a step that has failed.
       await startTasks(context, name, tasks, isRestart || !service.isPaused);
+      return undefined;
     });
   },
 };

@@ -1,0 +1,105 @@
+/** Lets commands know of each other. `machines/launcher/operations/conflicts.ts` decides which can run at the same time. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Cause, type Operation, OPERATION_VARIABLE } from "../../lib/contracts/requests/operations";
+import { progress } from "../terminal/print";
+import type { DeployedCluster } from "./deployed-cluster";
+import { mastersOf } from "./launcher";
+import type { Masters } from "./launcher/masters";
+import { newSignature } from "./releases/checkout";
+
+/** After this silence, a master takes this computer for gone. A killed command loses its lease at once, with its connection. */
+const SILENCE_SEC = 90;
+
+/** The pause before a master that has lost the lease, or was not reached, is asked again. */
+const RETRY_MS = 5_000;
+
+const running = new AsyncLocalStorage<Operation>();
+
+export interface Intent extends Pick<Operation, "kind" | "names" | "volumes"> {
+  /** Ends the wait for another operation. */
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Does some work under a lease on each master that can grant one. Without any, as with an earlier launcher, the work is done all the same.
+ *
+ * @throws LauncherError that names the other operation and its person, if one conflicts and this one does not wait for it
+ */
+export async function operating<T>(
+  cluster: DeployedCluster,
+  { signal, ...intent }: Intent,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { id, person } = running.getStore() ?? newSignature();
+  const [operation, masters, end] = [{ ...intent, id, person }, mastersOf(cluster), new AbortController()];
+  // The logins overlap, so masters that are down cost only one timeout.
+  const pings = masters.hosts.length > 1 ? await masters.each("ping", {}) : [];
+  const leases = masters.hosts.map((host) => new Lease(masters, host, operation, end.signal));
+  const cancel = (): void => end.abort();
+  signal?.throwIfAborted();
+  signal?.addEventListener("abort", cancel);
+  try {
+    // In the same order for all commands, so that one of two gets all masters.
+    for (const [index, lease] of leases.entries()) {
+      await (pings[index]?.error?.isMissed ? lease.retry() : lease.take());
+      signal?.throwIfAborted();
+    }
+    signal?.removeEventListener("abort", cancel);
+    return await running.run(operation, work);
+  } finally {
+    end.abort();
+    await Promise.all(leases.map(({ released }) => released));
+  }
+}
+
+/** The operation whose work is being done, for the record of a stop. */
+export function currentCause(): Cause | undefined {
+  const operation = running.getStore();
+  return operation && { kind: operation.kind, person: operation.person };
+}
+
+/** The variables for a run of Terraform that is a part of that operation. */
+export function operationVariables(): Record<string, string> {
+  return { [OPERATION_VARIABLE]: running.getStore()?.id ?? "" };
+}
+
+/** The lease on one master. It is taken again after a reboot or a lost connection. */
+class Lease {
+  /** Settles once the master has dropped it, so that the user's next command is not refused. */
+  public released?: Promise<unknown>;
+
+  constructor(
+    private readonly masters: Masters,
+    private readonly host: string,
+    private readonly operation: Operation,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** Returns once the master has granted it, or cannot. */
+  public take(isRetry = false): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
+    let wasHeld = false;
+    const answer = this.masters.answerOf(this.host, "hold-operation", this.operation, {
+      signal: this.signal,
+      silenceSec: SILENCE_SEC,
+      onLog: (line) => void (isRetry || progress(line)),
+      onEvent: () => {
+        [wasHeld, this.released] = [true, answer];
+        resolve(undefined);
+      },
+    });
+    answer.then(({ error }) => {
+      if (error?.code === "busy" && !isRetry) return reject(error);
+      if (wasHeld || error?.isMissed || error?.code === "busy") this.retry();
+      resolve(undefined);
+    }, reject);
+    return promise;
+  }
+
+  public retry(): void {
+    sleep(RETRY_MS, undefined, { signal: this.signal, ref: false })
+      .then(() => this.take(true))
+      .catch(() => undefined);
+  }
+}
