@@ -18,17 +18,18 @@ import { printBackups, reportWhenHealthy, restoreFiles, type RestoreOptions, und
 import { recordChange } from "../../../client/cluster/releases/record";
 
 const HELP = `
-If you name no repository, it uses that of the volume's VolumeBackup, and asks
-first. restic then runs on the agent, with the job's secrets.
+If you name no repository, it uses that of the volume's VolumeBackup. restic
+then runs on the agent, with the job's secrets. Without --from, it asks first.
 
 If the newest backup is of a volume that started empty, and an earlier volume of
 that name has backups too, you must name an id. For a new server, use recover.
 
 The data changes only once the whole backup is unpacked. After an error or
-Ctrl-C, the services are started again, and you can repeat the command. It is
-refused while another restore, a recovery or a move runs on the volume.
+Ctrl-C, the services are started again, and you can repeat the command. Those
+that you have stopped stay stopped. It is refused while a deploy or another
+command works on the volume or its services, but waits for a backup.
 
-A running job that uses the volume is ended, and new runs wait. With restic, the
+A scheduled job that uses the volume is ended, and new runs wait. With restic, the
 old data stays as data.before-TIME, until you delete it or replace an agent on
 AWS that has it in a folder.
 

@@ -75,6 +75,7 @@ and it shows agents by their addresses instead of their names.
   release          what has brought its version: time, action, person, commit
                    and project, as in releases --json
   unit             active, inactive (stopped) or failed (Mesos refuses it)
+  stopped_for      the kind and person of the operation that has stopped it
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
   damaged          the damaged files that its service needs on that master
