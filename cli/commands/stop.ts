@@ -8,7 +8,7 @@ import { clusterHelp } from "../command-line/help";
 import { dependentsFirst, readDeclared } from "../deploy/declared-services";
 import { declarationsOn } from "../deploy/summary/masters";
 import { leftBy } from "../deploy/summary/moves";
-import { print, warn } from "../../client/terminal/print";
+import { print, progress, warn } from "../../client/terminal/print";
 import { recordChange } from "../../client/cluster/releases/record";
 import { newSignature } from "../../client/cluster/releases/checkout";
 
@@ -66,11 +66,15 @@ async function remove(cluster: DeployedCluster, name: string): Promise<void> {
         "to remove another one, delete it from your program and deploy",
     );
   // No stack is this owner, so a master spares the task if a stack has taken it over meanwhile.
-  const { missed } = await mastersOf(cluster).all("release-service", {
-    name,
-    owner: { id: "nobody", stack: "nobody" },
-    by: newSignature(),
-  });
+  const { missed } = await mastersOf(cluster).all(
+    "release-service",
+    {
+      name,
+      owner: { id: "nobody", stack: "nobody" },
+      by: newSignature(),
+    },
+    { onLog: (line, _, topic) => void (topic === "operation" && progress(line)) },
+  );
   print(`${name} is removed`);
   warnOfMissed(missed, name);
 }

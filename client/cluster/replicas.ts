@@ -1,3 +1,4 @@
+import { stoppedRemark } from "../../lib/contracts/requests/operations";
 import type { ReplicaStatus, TaskStatus } from "../../lib/contracts/requests/status";
 import { COMMAND } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -92,6 +93,8 @@ export function runningReplica(
   const found = running.find(({ task }) => task.well) ?? running[0];
   if (found === undefined && replicas.some(hasCompleted))
     throw new Error(`${name} has completed; to run it again: npx ${COMMAND} restart ${replicas[0]?.service}`);
+  const cause = replicas[0]?.stopped_for;
+  if (found === undefined && cause) throw new Error(stoppedRemark(name, cause));
   if (found === undefined && replicas.some(isStopped))
     throw new Error(`${name} is stopped; to start it: npx ${COMMAND} start ${replicas[0]?.service}`);
   if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx ${COMMAND} status`);

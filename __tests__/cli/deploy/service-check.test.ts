@@ -105,6 +105,15 @@ test.each<[string, Story, number]>([
   });
 });
 
+test("a service that a restore has stopped is named with that cause", async () => {
+  await master.request("pause", { name: "web", cause: { kind: "restore", person: "alice" } });
+
+  expect(await check(() => [answerOf(master, {})])).toEqual({
+    ...QUIET,
+    notes: [expect.stringMatching(/^web is stopped for a restore by alice; /)],
+  });
+});
+
 test("a stopped service is named", async () => {
   await master.request("pause", { name: "web" });
 

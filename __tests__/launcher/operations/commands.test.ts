@@ -275,7 +275,7 @@ describe("a lease", () => {
     files.put(`${paths.run}/operations/${name}`, lease);
 
     expect(await until(attempt(RESTART))).toContain("is running");
-    await pass(20);
+    await pass(10);
     expect(await until(attempt(RESTART))).toBe("done");
   });
 

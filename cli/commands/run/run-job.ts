@@ -2,6 +2,7 @@ import type { RunEvent } from "../../../lib/contracts/requests/waits";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { LauncherError } from "../../../client/cluster/launcher/session";
+import { newSignature } from "../../../client/cluster/releases/checkout";
 import { runLine } from "../../../client/cluster/wait-lines";
 import { NOT_RUN } from "../../../lib/contracts/script-lines";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
@@ -33,7 +34,11 @@ export async function runJob(
     (isDependency ? progress : print)(event.text);
   };
   const { hasSucceeded, reason = `${name} has failed` } = await masters
-    .any("await-run", { name, time }, { onEvent, onLog: (line) => progress(line) })
+    .any(
+      "await-run",
+      { name, time, person: newSignature().person },
+      { onEvent, onLog: (line) => progress(line) },
+    )
     .catch((error: unknown) => {
       if (!(error instanceof LauncherError && error.isMissed)) throw error;
       throw new Error(

@@ -1,4 +1,4 @@
-import { stoppedText } from "../../../lib/contracts/requests/operations";
+import { stoppedRemark } from "../../../lib/contracts/requests/operations";
 import {
   hasCompleted,
   isHealthy,
@@ -78,7 +78,9 @@ export function statusLines(
   const remarks = [
     ...commitLines(replicas),
     ...absenceLines(words, replicas),
-    ...operationLines(replicas),
+    ...new Set(
+      replicas.flatMap(({ service, stopped_for: cause }) => (cause ? stoppedRemark(service, cause) : [])),
+    ),
     ...unservedLines(replicas),
     ...rollbackLines(replicas),
     ...memoryLines(replicas),
@@ -136,17 +138,6 @@ function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): s
     names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
   }
   return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);
-}
-
-/** Services that an operation has stopped. It may be running, or have been killed. */
-function operationLines(replicas: readonly ReplicaStatus[]): string[] {
-  const causes = new Map(
-    replicas.flatMap(({ service, stopped_for: one }) => (one ? [[service, one] as const] : [])),
-  );
-  return [...causes].map(
-    ([service, cause]) =>
-      `${service} is ${stoppedText(cause)}; if that was interrupted, run its command again`,
-  );
 }
 
 /** Replicas that have completed, although requests are meant to reach them. */

@@ -1,5 +1,6 @@
 /** Compares the answers of the masters with the services and jobs of a program. */
 import { isTag } from "../../../lib/contracts/pin-format";
+import type { Cause } from "../../../lib/contracts/requests/operations";
 import { shortDigest } from "../../../client/cluster/pins";
 import {
   hasCompleted,
@@ -22,6 +23,7 @@ export interface Expected {
 /** The state of a service or a job. */
 export interface Finding extends Expected {
   readonly isStopped?: boolean;
+  readonly stoppedFor?: Cause;
   /** The version to which `rollback` has returned it. */
   readonly rollback?: { readonly version: string; readonly isTag: boolean };
   readonly problem?: Problem;
@@ -47,7 +49,8 @@ export function findingOf(expected: Expected, answers: readonly MasterAnswer[]):
   const wrong = (text: string): Finding => ({ ...expected, problem: { kind: "definition", text } });
   if (isJob ? declarations !== undefined && declaration === undefined : replicas.length === 0)
     return wrong("the masters do not have it");
-  if (declaration?.isPaused ?? replicas.some(isStopped)) return { ...expected, isStopped: true };
+  if (declaration?.isPaused ?? replicas.some(isStopped))
+    return { ...expected, isStopped: true, stoppedFor: declaration?.pausedFor };
 
   const image = declaration?.image ?? "";
   const deployed = declaration?.spec?.image ?? "";

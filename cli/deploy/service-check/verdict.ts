@@ -1,4 +1,5 @@
 /** Puts the state of a cluster into words, with the commands to run next. */
+import { stoppedRemark } from "../../../lib/contracts/requests/operations";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { MasterAnswer } from "./ask-masters";
 import type { Finding } from "./findings";
@@ -52,7 +53,8 @@ function namesOf(findings: readonly Finding[]): string[] {
 
 /** Names what the user has stopped or rolled back. */
 function deliberate(findings: readonly Finding[], advice: Advice): string[] {
-  return findings.flatMap(({ name, isJob, isStopped, rollback }) => {
+  return findings.flatMap(({ name, isJob, isStopped, stoppedFor, rollback }) => {
+    if (stoppedFor) return stoppedRemark(name, stoppedFor);
     if (isStopped) {
       const start = isJob ? advice.deploy("repair", [name]) : advice.command(`start ${name}`);
       return `${name} is stopped; to start it: ${start}`;

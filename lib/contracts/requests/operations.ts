@@ -51,3 +51,8 @@ export function operationText({ kind, person }: Cause, subjects: readonly string
 export function stoppedText(cause?: Cause): string {
   return cause === undefined ? "stopped by hand" : `stopped for ${operationText(cause)}`;
 }
+
+/** The remark on a service or a job that an operation has stopped. That may be running, or have been killed. */
+export function stoppedRemark(name: string, cause: Cause): string {
+  return `${name} is ${stoppedText(cause)}; if that was interrupted, run its command again`;
+}

@@ -17,7 +17,7 @@ export interface WaitRequests {
   };
   /** Waits until that run has succeeded, or has no try left. */
   "await-run": {
-    params: { readonly name: string; readonly time: number };
+    params: { readonly name: string; readonly time: number; readonly person?: string };
     result: RunResult;
     event: RunEvent;
   };

@@ -9,7 +9,7 @@ import { type Context, Failure } from "../commands/command";
 import { conflicts, waitsFor } from "./conflicts";
 
 /** A lease lapses only if the process of its request is killed. Otherwise it ends with the request. */
-const [RENEWAL_SEC, LEASE_SEC] = [1, 20];
+const [RENEWAL_SEC, LEASE_SEC] = [1, 10];
 
 export interface Claim extends Operation {
   /** The services or volumes that messages name. @default `names` */
@@ -35,7 +35,8 @@ export async function withLease<T>(context: Context, claim: Claim, work: () => P
   const write = (): void => files.write(file, JSON.stringify({ ...claim, renewedAt: clock.now() }));
   const findRival = (): Lease | undefined => leasesBeside(context, file).find((one) => conflicts(claim, one));
   files.makeFolder(folderOf(context), 0o755);
-  for (let said = ""; ;) {
+  let said: string | undefined;
+  for (;;) {
     // The second look comes after the write, so of two processes at once, at least one sees the other.
     const rival = findRival() ?? (write(), findRival());
     if (rival === undefined) break;
@@ -43,7 +44,8 @@ export async function withLease<T>(context: Context, claim: Claim, work: () => P
     const text = operationText(rival, rival.subjects ?? rival.names);
     if (!waitsFor(claim, rival))
       throw new Refusal("busy", `${text} is running; wait until it has ended, and run this command again`);
-    if (text !== said) context.log(`waiting for ${(said = text)}`, "operation");
+    if (text !== said) context.log(`waiting for ${text}`, "operation");
+    said = text;
     if (!(await context.pause(1))) throw new Failure(`cancelled while waiting for ${text}`);
   }
   const renew = (): void => {

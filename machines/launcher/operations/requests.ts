@@ -59,7 +59,7 @@ const CLAIMS: { readonly [Name in RequestName]?: (params: ParamsOf<Name>, host: 
       endsWithClient: true,
     }),
     "ask-run": ({ name }) => ({ kind: "job", names: [name] }),
-    "await-run": ({ name }) => ({ kind: "job", names: [name] }),
+    "await-run": ({ name, person }) => ({ kind: "job", person, names: [name] }),
     resume: ({ name, isOfOperation }) => (isOfOperation ? undefined : { kind: "start", names: [name] }),
     "run-once": (run) =>
       "service" in run ? { kind: "run", person: run.person, names: [run.service.service] } : undefined,

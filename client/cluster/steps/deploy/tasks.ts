@@ -91,7 +91,11 @@ export async function runJob(
   // All masters learn of the run, so it happens also if the leader fails.
   if (launchers.count > 1) await launchers.each({ waits: false }, "ask-run", { name, time });
   const onEvent = (event: RunEvent): void => launchers.report(eventOfRun(event));
-  const { hasSucceeded, reason } = await launchers.any("await-run", { name, time }, { onEvent });
+  const { hasSucceeded, reason } = await launchers.any(
+    "await-run",
+    { name, time, person: by?.person },
+    { onEvent },
+  );
   if (hasSucceeded) return;
   if (reason !== undefined) launchers.report({ text: reason });
   launchers.report({ text: `${name} has failed`, isRoutine: true, step: "failed", failure: { job: name } });
