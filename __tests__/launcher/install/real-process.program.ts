@@ -1,10 +1,14 @@
 import { requestCommand } from "../../support/request-command";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
 import { NODE_JS } from "../../../lib/contracts/file-paths";
+import { FORMAT } from "../../../lib/contracts/format";
 import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
@@ -89,7 +93,7 @@ describe("the launcher on the oldest Node that it supports", () => {
     leader.server.close();
   });
 
-  it("is installed, starts a task, takes its framework over, reports it, and is removed", async () => {
+  it("is installed, starts a task, takes its framework over, reports it, grants a lease, and is removed", async () => {
     sandbox.provideNode();
     sandbox.relocate("upload/bin/install-launcher", NODE_JS);
     const root = sandbox.path("opt/launcher");
@@ -111,6 +115,19 @@ describe("the launcher on the oldest Node that it supports", () => {
 
     const status = await run(`${root}/bin/status`);
     expect(JSON.parse(status.stdout)).toMatchObject([{ task: TASK, mesos: [{ well: true }] }]);
+
+    // A lease holds against other processes, and ends with the connection of its command.
+    const env = { PATH: process.env.PATH, CDKTF_MESOS_SYSTEM_FOLDER: sandbox.directory };
+    const holder = spawn(`${root}/bin/api`, { env });
+    const params = { kind: "restore", person: "alice", names: ["web"] };
+    holder.stdin.write(`${JSON.stringify({ id: 1, format: FORMAT, request: "hold-operation", params })}\n`);
+    for await (const line of createInterface(holder.stdout)) if (line.includes('"held"')) break;
+    const refused = await run(`${root}/bin/api`, "resume", "name=web");
+    holder.stdin.end();
+    await once(holder, "exit");
+    expect(refused.stderr).toContain("a restore of web by alice is running");
+    expect(await run(`${root}/bin/api`, "resume", "name=web")).toMatchObject({ code: 0 });
+
     const uninstall = requestCommand(
       "uninstall-launcher",
       { owner: { id: "1", stack: "shop" }, declared: ["web"] },
