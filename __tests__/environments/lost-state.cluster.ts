@@ -73,4 +73,22 @@ describeTerraform("a preview whose state is lost", () => {
     expect(records).toContain("web-data");
     expect(await run("npx cdktf-mesos status")).toContain("1 of 1");
   });
+
+  it("is named by production's recovery, with a command that works, and no deploy comes between", async () => {
+    await run("npx cdktf-mesos deploy --auto-approve pr-6");
+    await onMaster(
+      "/opt/cdktf-mesos/launcher/bin/stop-service pr-6-web; rm -r /var/lib/cdktf-mesos-volumes/my-app/pr-6-*; touch /var/lib/cdktf-mesos/recovering",
+    );
+
+    expect(await run("! npx cdktf-mesos deploy --auto-approve")).toMatch(
+      /^synthesizing.*\n.*recovery of my-app is unfinished.*$/,
+    );
+    const output = await run("npx cdktf-mesos recover --auto-approve");
+
+    expect(output).toContain("has lost the data of pr-6-web-data");
+    const [command] = /npx .* --start-empty .*/.exec(output) ?? [];
+    expect(await run(`${command} --auto-approve`)).toContain("pr-6 is recovered");
+    expect(await run("npx cdktf-mesos status --stack pr-6")).toContain("1 of 1 are well");
+    expect(await run("npx cdktf-mesos diff pr-6")).toContain("no changes");
+  });
 });

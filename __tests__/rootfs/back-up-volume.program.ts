@@ -67,6 +67,7 @@ describe("a scheduled backup", () => {
     expect(await backUp()).toMatchObject({ code: 0, stderr: "" });
     restic("backup", "--stdin", "--stdin-filename", "db.tar", "--host", "home");
     box.write("home/db/data/rows", "second");
+    env = { ...env, CDKTF_MESOS_IMAGE_TAGS: "image:db=1,image:web=2" };
 
     expect(await backUp()).toMatchObject({ code: 0, stderr: "" });
 
@@ -79,6 +80,8 @@ describe("a scheduled backup", () => {
           "origin:empty",
           "sealed",
           expect.stringMatching(/^order:/),
+          "image:db=1",
+          "image:web=2",
         ],
       }),
     ]);

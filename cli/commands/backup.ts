@@ -1,7 +1,9 @@
 import { Command } from "commander";
+import { imageTags } from "../../lib/contracts/backup-format";
 import { EXIT_CODES } from "../../lib/contracts/exit-codes";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { askPins } from "../../client/cluster/pins";
 import { fullName } from "../../client/cluster/service-names";
 import { onEach } from "../../client/cluster/ssh/run";
 import { Interrupted, outputOf, type ProgramError } from "../../client/cluster/ssh/stream";
@@ -92,8 +94,10 @@ async function backUp(
   if (repository !== undefined) {
     const restic = new Restic(repository);
     await restic.prepare();
+    // A backup must also work without masters.
+    const images = imageTags(await askPins(cluster).catch(() => []));
     return holdingVolume(cluster, volume, { kind: "backup" }, async () =>
-      restic.store(volume, archiveOf(cluster, volume, direct), await identityOf(cluster, volume)),
+      restic.store(volume, archiveOf(cluster, volume, direct), await identityOf(cluster, volume), images),
     );
   }
   if (disk === undefined) {

@@ -1,4 +1,5 @@
 import { withPins } from "../../client/cluster/pins";
+import { refuseUnfinishedRecovery } from "../../client/cluster/state-copy";
 import { projectEnvironments } from "../../client/stacks/stack-files";
 import { migrate, needsMigration } from "../migration";
 import { COMMAND, progress } from "../../client/terminal/print";
@@ -68,6 +69,8 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
   const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
   const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
+    // A recovery cannot end without a pull if a registry has deleted the image that its backup names.
+    if (!options.pull) refuseUnfinishedRecovery();
     const runners = session.chosen.map(session.runnerOf);
     try {
       await deployStacks(session, runners, options, names, choice, session.endChanges);

@@ -94,7 +94,7 @@ function repairStacks(project: string): void {
 }
 
 /** The outputs in the state files at cdktf's default place, by stack, if they have a cluster. Reading them needs no synth. */
-function outputsInStateFiles(project: string): Map<string, StackOutputs> {
+export function outputsInStateFiles(project: string): Map<string, StackOutputs> {
   // these files belong to the default workspace
   if ((process.env.TF_WORKSPACE || "default") !== "default") return new Map();
   return new Map(

@@ -33,6 +33,14 @@ export async function withPins<T>(pins: readonly Pin[], work: () => Promise<T>):
   const words = new Map<string, string[]>();
   for (const pin of pins)
     if (pin.digest !== undefined) words.set(pin.name, [...(words.get(pin.name) ?? []), pinWord(pin)]);
+  return withPinWords(words, work);
+}
+
+/** The same with the words of the pins, by the names of their tasks. */
+export async function withPinWords<T>(
+  words: ReadonlyMap<string, readonly string[]>,
+  work: () => Promise<T>,
+): Promise<T> {
   if (words.size === 0) return work();
   process.env[PINS_VARIABLE] = JSON.stringify(Object.fromEntries(words));
   return work().finally(() => Reflect.deleteProperty(process.env, PINS_VARIABLE));

@@ -1,5 +1,7 @@
 /** Defines a whole backup, and the order of backups, for the command `backup` and for the job of a `VolumeBackup`. */
 
+import { type Pin, pinWord } from "./pin-format";
+
 /** The script `volume-data` appends this to the tar archive of a backup, once it has checked that the copy is complete and of one moment. */
 export const SEAL = "cdktf-mesos: end of backup\n";
 
@@ -40,6 +42,20 @@ export function isCutOff({ tags, bytes }: Omit<StoredBackup, "time">): boolean {
 export function tagsOfNext(existing: readonly StoredBackup[], now: number): string[] {
   const last = existing.reduce((most, one) => Math.max(most, orderOf(one) ?? Date.parse(one.time)), 0);
   return [SEALED, `order:${Math.max(now, last + 1)}`];
+}
+
+/** The variable in which the launcher gives the job of a `VolumeBackup` its `imageTags`, with commas. */
+export const IMAGE_TAGS_VARIABLE = "CDKTF_MESOS_IMAGE_TAGS";
+
+/** The tags that record the digests of services and jobs in a backup. The masters' own record may be lost with the data. */
+export function imageTags(pins: readonly (Pin & { readonly name: string })[]): string[] {
+  return pins.flatMap(({ name, tag, digest }) => (digest ? `image:${name}=${pinWord({ tag, digest })}` : []));
+}
+
+/** The pins in those tags, as words by the names of their tasks. */
+export function pinsIn({ tags = [] }: Pick<StoredBackup, "tags">): Map<string, string> {
+  const found = tags.map((tag) => /^image:([\w.-]+)=([\w.:]+)$/.exec(tag)).filter((match) => match !== null);
+  return new Map(found.map(([, name = "", word = ""]) => [name, word]));
 }
 
 /** Whether a backup was made by a computer whose clock was ahead. @param now in milliseconds since 1970 */

@@ -1,3 +1,4 @@
+import { IMAGE_TAGS_VARIABLE, imageTags } from "../../../lib/contracts/backup-format";
 import { startRun } from "../../../machines/launcher/jobs/start-run";
 import { lineOf, runId } from "../../../machines/launcher/jobs/runs";
 import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
@@ -7,7 +8,14 @@ import { pinned, readPin, writePin } from "../../../machines/launcher/pins/pins"
 import { readHistory } from "../../../machines/launcher/releases/history-file";
 import { recordInstallation } from "../../../machines/launcher/releases/record";
 import { RunningLauncher } from "../daemon/running-launcher";
-import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import {
+  agentJson,
+  definitionOf,
+  frameworkJson,
+  jobRecord,
+  masterState,
+  taskJson,
+} from "../support/mesos-state";
 import { ScriptedLauncher, WITH_VOLUME } from "../support/scripted-launcher";
 import { TestHost } from "../support/test-host";
 
@@ -192,4 +200,28 @@ it.each([
 
   const [fill, task] = launcher.requests.map(({ definition }) => JSON.parse(definition) as TaskInfo);
   expect([fill?.container.volumes?.[0]?.image, imageIn(task)]).toEqual([image, image]);
+});
+
+it("gives a run of a scheduled backup the digests of the tags", async () => {
+  const launcher = new ScriptedLauncher();
+  const { host, leader } = launcher;
+  const command = {
+    shell: false,
+    user: "root" as const,
+    arguments: ["/opt/cdktf-mesos/bin/back-up-volume", "/volumes/data"],
+  };
+  host.files.put(`${host.paths.jobs}/web.json`, JSON.stringify(latest("web")));
+  host.files.put(`${host.paths.jobs}/web.job`, jobRecord());
+  host.files.put(
+    `${host.paths.jobs}/backup.json`,
+    JSON.stringify(definitionOf("backup", {}, { ...WITH_VOLUME, command })),
+  );
+  writePin(host, "web", "web:latest", OLD);
+
+  const start = { task: runId("backup", 1, 20261224030000), leader, isStillWanted: () => true };
+  await host.clock.until(startRun(launcher, start));
+
+  const [, run] = launcher.requests.map(({ definition }) => JSON.parse(definition) as TaskInfo);
+  const value = imageTags([{ name: "web", tag: "web:latest", digest: OLD }]).join();
+  expect(run?.command?.environment?.variables).toContainEqual({ name: IMAGE_TAGS_VARIABLE, value });
 });

@@ -22,7 +22,7 @@ import type { RecoverOptions } from "./options";
 export interface ChosenCluster {
   /** Its output, with expressions. */
   readonly output: ClusterOutput;
-  /** The stack that creates it. */
+  /** The stack that creates it, or that of an environment which shares it. */
   readonly home: string;
   /** The other stacks that have tasks on it. */
   readonly users: readonly string[];
@@ -46,6 +46,10 @@ export function chooseHostCluster(
     ),
   );
   const created = all.filter(({ isImported }) => !isImported);
+  // The machines of an environment on AWS are expressions.
+  const guest = all.find(({ output }) => output.environment && !output.masters[0]?.host.includes("${"));
+  if (created.length === 0 && guest !== undefined)
+    return { output: guest.output, home: guest.stack, users: [] };
   if (created.length === 0)
     throw new Error(
       `this program creates no cluster. Recover in the project that does, and then run here: npx ${COMMAND} deploy --repair`,

@@ -6,10 +6,15 @@ import { askHostKinds, type HostAnswer } from "../../../client/cluster/machines/
 import { recordsFolder } from "../../../client/cluster/ssh/records";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { asRoot } from "../../../client/cluster/as-root";
+import { parsed } from "../../../lib/contracts/attempt";
+import { shellWord } from "../../../lib/contracts/shell-word";
+import type { Restored } from "./images";
 import type { Content, Losses, RecordedHost } from "./losses";
 
-/** Exists from the beginning of a recovery until its services run. */
-const MARK = "/var/lib/cdktf-mesos/recovering";
+/** Exists from the beginning of a recovery until its services run, and lists its backups. `keep-state` reports it to each deploy. */
+function markOf({ scope }: DeployedCluster): string {
+  return `/var/lib/cdktf-mesos/recovering${scope === undefined ? "" : `-${scope.chosen}`}`;
+}
 
 /** The first of these paths that a volume's folder has decides its content. No task, upload or backup uses a blocked one. */
 const CONTENTS = [
@@ -24,7 +29,7 @@ export async function surveyVolumes(
   cluster: DeployedCluster,
 ): Promise<{ contents: Map<string, Content>; hasBegun: boolean }> {
   const list = (file: string) => `[ ! -e ${file} ] || echo ${file}`;
-  const found = await onHosts(cluster, [`[ ! -e ${MARK} ] || echo begun`], ({ folder }) => [
+  const found = await onHosts(cluster, [`[ ! -e ${markOf(cluster)} ] || echo begun`], ({ folder }) => [
     ...[folder, `${folder}/filled`, `${folder}/data`].map(list),
     `[ ! -d ${folder}/data ] || find ${folder}/data/ -mindepth 1 -printf '${folder}/data/*\\n' -quit`,
   ]);
@@ -37,7 +42,8 @@ export async function surveyVolumes(
 
 /** Afterwards no deploy, from whichever computer, can start a task on a lost volume. */
 export async function blockVolumes(cluster: DeployedCluster, { lost, adopted }: Losses): Promise<void> {
-  const begin = ["umask 022", `mkdir -p ${path.dirname(MARK)}`, `: >${MARK}`, "umask 077"];
+  const mark = markOf(cluster);
+  const begin = ["umask 022", `mkdir -p ${path.dirname(mark)}`, `: >>${mark}`, "umask 077"];
   await onHosts(cluster, begin, (volume) => {
     const { folder } = volume;
     // rmdir fails if there is data
@@ -53,8 +59,19 @@ export async function blockVolumes(cluster: DeployedCluster, { lost, adopted }: 
   });
 }
 
+/** Adds backups to the list of this recovery, which an interrupted run has begun, and returns all of it. */
+export async function noteRestored(
+  cluster: DeployedCluster,
+  backups: readonly Restored[],
+): Promise<Restored[]> {
+  const [mark, [master = ""]] = [markOf(cluster), cluster.masters];
+  const adding = backups.map((one) => `printf '%s\\n' ${shellWord(JSON.stringify(one))} >>${mark}`);
+  const lines = await asRoot(cluster, master, [...adding, `[ ! -e ${mark} ] || cat ${mark}`]);
+  return lines.flatMap((line) => parsed<Restored>(line) ?? []);
+}
+
 export async function endRecovery(cluster: DeployedCluster): Promise<void> {
-  await onHosts(cluster, [`rm -f ${MARK}`], () => []);
+  await onHosts(cluster, [`rm -f ${markOf(cluster)}`], () => []);
 }
 
 /** Runs commands on the first master and on each host with volumes, and returns all lines. */

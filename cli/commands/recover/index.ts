@@ -11,8 +11,11 @@ It lists what is lost, and asks. No task starts on a volume before that is
 restored, and a volume that still has its data stays as it is. After a failure
 or Ctrl-C, run the command again.
 
+Recover production first, and then each environment that shares its hosts.
+
 Examples:
   npx cdktf-mesos recover
+  npx cdktf-mesos recover --stack staging
   npx cdktf-mesos recover --backup blog-data=4f2a9c1e --start-empty cache
   npx cdktf-mesos recover --auto-approve --fingerprint SHA256:…
 

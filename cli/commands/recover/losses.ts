@@ -64,6 +64,7 @@ export function lossesOf(
 ): Losses {
   const nameOf = (host: string) => cluster.ownLogins?.get(host)?.name ?? host;
   const blank = answers.filter(({ kind }) => kind === "blank").map(({ host }) => host);
+  if (cluster.scope !== undefined) return lossesOfGuest(cluster, state, blank, contents);
   const living = answers.filter(({ kind }) => kind === "node").map(({ host }) => nameOf(host));
   const recorded = state.filter(isHostRemoval).map(recordedHost);
   const gone = recorded.filter(({ name }) => !living.includes(name));
@@ -97,6 +98,23 @@ export function lossesOf(
   refuseUnknown(living.filter((name) => !recorded.some((one) => one.name === name)));
   requireMajority(answers.filter(({ host }) => cluster.masters.includes(host)));
   return { blank, gone, left, lost, adopted };
+}
+
+/** An environment on a shared cluster has no hosts of its own. It may have lost its state too, so a missing volume counts as lost. */
+function lossesOfGuest(
+  { volumes = [], instanceIds }: DeployedCluster,
+  state: readonly Change[],
+  blank: readonly string[],
+  contents: ReadonlyMap<string, Content>,
+): Losses {
+  if (blank.length > 0)
+    throw new Error(
+      `${blank.join(", ")} must be set up first; run recover for production, and then for this environment`,
+    );
+  const lost = volumes.filter(({ name }) => ["missing", "blocked"].includes(contents.get(name) ?? ""));
+  const recorded = state.filter(({ planned }) => inputOf(planned.change.before).hosts).map(recordedHost);
+  const gone = recorded.filter(({ id }) => ![...instanceIds.values()].includes(id));
+  return { blank, gone, left: [], lost, adopted: lost };
 }
 
 function recordedHost({ planned }: Change): RecordedHost {

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
 import { nodeNames } from "../../../client/cluster/nodes";
+import { askPins, withPinWords } from "../../../client/cluster/pins";
 import { applyPlan, confirm, showPlan } from "../../deploy/apply";
 import { deployStacks } from "../../deploy/deploy";
 import { commandLine } from "../../deploy/failure";
@@ -10,14 +11,16 @@ import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { inSession, type Session } from "../../deploy/session";
 import type { Change } from "../../deploy/summary/changes";
 import { checkOldRecovery, oldFormatMarks, type OldRecovery } from "../../migration/old-commands-recover";
-import { resourcesOf } from "../../../client/stacks/template";
+import { pinsIn } from "../../../lib/contracts/backup-format";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { existingResources, type Plan, type StateResource } from "../../../client/terraform/plan";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { acceptChangedKeys } from "../accept-host-key/accept-host-key";
 import { chooseHostCluster, declaredCluster, readTemplates, refuseUnsetVariables } from "./declared";
-import { askOldHost, blockVolumes, endRecovery, surveyVolumes } from "./hosts";
+import { environmentAdvice } from "./environments";
+import { askOldHost, blockVolumes, endRecovery, noteRestored, surveyVolumes } from "./hosts";
+import { restoredPins } from "./images";
 import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
 import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
 import {
@@ -25,6 +28,7 @@ import {
   exceedsRecovery,
   forgetLostSecret,
   lostResources,
+  mountersOf,
   setUpTargets,
   withBlocks,
 } from "./resources";
@@ -92,7 +96,7 @@ class Recovery {
       await this.forget(losses, marks);
       if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
       if (lost.length > 0) await this.restore(sources, launchers);
-    } else if (hasBegun && !this.isDeployed) {
+    } else if (hasBegun) {
       print("An earlier recovery has restored all volumes, but has not deployed everything.");
       await confirm("Continue it?", options, session.stop.signal);
     } else {
@@ -101,22 +105,28 @@ class Recovery {
         `To check the services, run npx ${COMMAND} status. To return to a backup, use npx ${COMMAND} restore.`,
       );
     }
-    await deployStacks(session, runners, { ...options, needsQuestion: exceedsRecovery });
-    await endRecovery(cluster);
-    print(`the cluster ${cluster.name} is recovered`);
+    await this.finish();
   }
 
   private stateOf(runner: StackRunner): Change[] {
     return withBlocks(this.states.get(runner) ?? [], runner.template);
   }
 
-  /** Whether all scripts of the stacks have run. A plain deploy may have completed a recovery. */
-  private get isDeployed(): boolean {
-    return [...this.states].every(([{ template }, state]) =>
-      resourcesOf(template, "null_resource").every(({ address }) =>
-        state.some((one) => one.address === address && !one.tainted),
-      ),
+  /** Deploys the services, with the digests that the restored backups name. */
+  private async finish(): Promise<void> {
+    const { session, cluster, runners, options } = this;
+    const known = (await askPins(cluster)).flatMap(({ name, digest }) => (digest ? name : []));
+    const pins = restoredPins(await noteRestored(cluster, []), known);
+    if (pins.size > 0)
+      progress(
+        `the backups name the images of ${[...pins.keys()].join(", ")}. If a registry has deleted one, run deploy --pull, and recover again`,
+      );
+    await withPinWords(pins, () =>
+      deployStacks(session, runners, { ...options, needsQuestion: exceedsRecovery }),
     );
+    await endRecovery(cluster);
+    print(`${cluster.scope?.chosen ?? `the cluster ${cluster.name}`} is recovered`);
+    (await environmentAdvice(session.project, cluster)).map(printable).forEach(print);
   }
 
   /** Shows what will happen, and throws unless the user agrees. */
@@ -128,7 +138,7 @@ class Recovery {
     );
     for (const old of left)
       lines.push(`Old host  ${old.address} ${farewell(await askOldHost(cluster, old), options.abandon)}`);
-    if (this.stateOf(this.runners[0]).length === 0)
+    if (cluster.scope === undefined && this.stateOf(this.runners[0]).length === 0)
       lines.push(
         "Old host  unknown without a state. If one still runs, it has newer data than your backups, and must be shut down",
       );
@@ -189,6 +199,19 @@ class Recovery {
     const found: Source[] = [];
     for (const source of sources)
       found.push(source.jobs.length > 0 ? await withBackup(cluster, source, options) : source);
+    const chosen = found.flatMap(({ volume, backup }) =>
+      backup
+        ? {
+            volume: volume.name,
+            users: mountersOf(this.runners, volume),
+            time: backup.time,
+            tags: backup.tags,
+          }
+        : [],
+    );
+    for (const { volume } of chosen.filter((one) => launchers.length === 0 && pinsIn(one).size === 0))
+      progress(`${volume}: its backup names no digests, so tags get their newest images`);
+    await noteRestored(cluster, chosen);
     await restoreVolumes(cluster, found, launchers, signal);
   }
 }

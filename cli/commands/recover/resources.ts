@@ -57,9 +57,11 @@ export function lostResources(
       .filter(({ manifest }) => volumes.some((volume) => volume.folder === manifest.folder))
       .map(({ address }) => address),
   ];
-  const blank = entriesOf(template, cluster, losses.blank);
+  // Production's recovery has set up the hosts, but without the scripts and services of its environments.
+  const hosts = cluster.scope === undefined ? losses.blank : [...cluster.masters, ...cluster.agents];
+  const blank = entriesOf(template, cluster, hosts);
   // A backup may be older than the last migration. Masters that have survived know that the job has run.
-  const repeatsRuns = losses.lost.length > 0 && cluster.masters.every((host) => losses.blank.includes(host));
+  const repeatsRuns = losses.lost.length > 0 && cluster.masters.every((host) => hosts.includes(host));
   const isLost = (one: Change): boolean => {
     if (ofVolumes.includes(one.address)) return true;
     if (one.type === "terraform_data") return cleansUpOnGone(one, cluster, losses);
@@ -114,6 +116,12 @@ export function setUpTargets(template: Template, cluster: DeployedCluster): stri
 /** Addresses of the resources that install the scheduled backups of a volume. */
 export function backupJobs(template: Template, volume: DeployedVolume): string[] {
   return tasksIn(template).flatMap((task) => (backsUp(task, volume) ? task.resource.address : []));
+}
+
+/** The names of the services and jobs that mount a volume. */
+export function mountersOf(stacks: readonly Stack[], volume: DeployedVolume): string[] {
+  const tasks = stacks.flatMap(({ template }) => tasksIn(template));
+  return tasks.flatMap((task) => (mountsOf(task, volume).length > 0 ? task.name : []));
 }
 
 /** Whether a volume has only the monitoring's history, or only uploads to which no task can write. */

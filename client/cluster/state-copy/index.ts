@@ -1,6 +1,6 @@
 /** The masters of a cluster on own hosts keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
-import { progress, warn } from "../../terminal/print";
+import { COMMAND, progress, warn } from "../../terminal/print";
 import { printable } from "../../terminal/text";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { runTerraform } from "../../terraform/run-terraform";
@@ -50,6 +50,21 @@ export class StateCopies {
   /** The names of the clusters whose masters have all lost their copy of the secret. */
   public get withoutSecret(): string[] {
     return [...this.masters].flatMap(([{ name }, masters]) => (lacksSecret(masters) ? name : []));
+  }
+
+  /** @throws Error with the fix, if a recovery of production or of these stacks' environment is unfinished */
+  public refuseRecovering(): void {
+    for (const [{ name, home, isGuest }, masters] of this.masters) {
+      const found = (isGuest ? ["", home] : [""]).find((one) =>
+        masters.some((master) => master.isRecovering(one)),
+      );
+      if (found === undefined) continue;
+      const command = `npx ${COMMAND} recover${found && ` --stack ${found}`}`;
+      const advice = isGuest && found === "" ? "run recover for production" : `run: ${command}`;
+      throw new Error(
+        `a recovery of ${found || name} is unfinished, so nothing was deployed; to finish it and deploy, ${advice}`,
+      );
+    }
   }
 
   /** Whether a stack has neither a local state nor another backend. */
@@ -225,6 +240,11 @@ export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<
 /** The same as `forget`, under the lock that this command holds. Each copy slows every deploy down, and previews come and go. */
 export async function forgetState(stack: string): Promise<void> {
   await held?.forget(stack);
+}
+
+/** The same as `refuseRecovering`, for the lock that this command holds. */
+export function refuseUnfinishedRecovery(): void {
+  held?.refuseRecovering();
 }
 
 /** The same as `withoutSecret`, for the lock that this command holds. */

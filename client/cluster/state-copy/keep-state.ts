@@ -19,6 +19,8 @@ interface Fields {
   mark: "key" | "token" | "lineage" | "serial" | "who";
   /** Those of the states of destroyed previews, with spaces between them. */
   closed: "lineages";
+  /** A recovery has begun and not ended. For production, the field is empty. */
+  recovering: "environment";
   // Results
   kept: never;
   same: never;

@@ -60,6 +60,11 @@ export class Master {
     return this.fact("closed")?.lineages.split(" ").filter(Boolean) ?? [];
   }
 
+  /** Whether the recovery of an environment is unfinished. @param environment empty for production */
+  public isRecovering(environment: string): boolean {
+    return this.report.some((one) => one.kind === "recovering" && one.environment === environment);
+  }
+
   public kept(key: string): Kept {
     const [header, mark] = [this.fact("copy", key), this.fact("mark", key)];
     const { revision, lineage = "", serial, digest, content = "" } = header ?? {};

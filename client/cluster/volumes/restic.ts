@@ -74,16 +74,18 @@ export class Restic implements Repository {
   /**
    * Stores a sealed archive, and returns the id of the backup.
    *
+   * @param images from `imageTags`
    * @throws Error unless restic has stored all of it
    */
   public async store(
     { cluster, name }: Named,
     archive: AsyncIterable<Buffer>,
     identity: Identity,
+    images: readonly string[] = [],
   ): Promise<string> {
     const options = ["--stdin", "--stdin-filename", `${name}.tar`, "--host", cluster, "--json", "--quiet"];
     const existing = await snapshotsIn(this, "--path", `/${name}.tar`);
-    const tags = [...tagsOf(identity), ...tagsOfNext(existing, Date.now())];
+    const tags = [...tagsOf(identity), ...tagsOfNext(existing, Date.now()), ...images];
     const printed = await feed(archive, this.start("backup", ...options, "--tag", tags.join()));
     const summary = JSON.parse(/\{.*"snapshot_id".*\}/.exec(printed)?.[0] ?? "{}") as Partial<Summary>;
     if (isCutOff({ tags, bytes: summary.total_bytes_processed ?? 0 }))

@@ -8,6 +8,7 @@ import { amendmentFile } from "../model/amendment";
 import { damageText, isDamaged } from "../model/damage";
 import { hasRoom } from "../model/room";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
+import { withImageTags } from "../pins/backup-tags";
 import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
@@ -40,7 +41,8 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   const pause = readPause(host, jobFile(host, service, "paused"));
   if (pause) return refused(`it is ${stoppedText(pause.cause)}; if it stays so, run the job by hand`);
   if (areJobsHeld(host)) return refused("the master is about to be replaced");
-  const definition = { ...pinned(host, service, installed, launcher.view), task_id: { value: id } };
+  const current = withImageTags(host, service, pinned(host, service, installed, launcher.view));
+  const definition = { ...current, task_id: { value: id } };
   if ((definition.container?.volumes ?? []).length === 0)
     return (await checkRoom(launcher, definition)) ?? launchRun(launcher, start, definition);
   const use = readVolumeUse(host, service, definition);

@@ -27,3 +27,15 @@ test("a refusal has the holder's name as it was given, without control character
 test("an answer that was cut off is skipped", () => {
   expect(answersIn('{"kind":"node"}\n{"kind":"joi')).toEqual([{ kind: "node" }]);
 });
+
+test("a host that is still blank reports the unfinished recoveries", () => {
+  for (const folder of ["root", "run", "var/lib/cdktf-mesos"])
+    fs.mkdirSync(path.join(root, folder), { recursive: true });
+  for (const file of ["recovering", "recovering-pr-5"])
+    fs.writeFileSync(path.join(root, "var/lib/cdktf-mesos", file), "");
+
+  expect(answersIn(run("lock", "one", "me", "report").stdout)).toEqual([
+    { kind: "recovering", environment: "" },
+    { kind: "recovering", environment: "pr-5" },
+  ]);
+});

@@ -1,6 +1,12 @@
 /** One run of a scheduled backup. It stores the same archive as the command `backup`, and deletes the oldest that its job has made. */
 import { openSync } from "node:fs";
-import { isCutOff, SEALED, type StoredBackup, tagsOfNext } from "../../../../lib/contracts/backup-format";
+import {
+  IMAGE_TAGS_VARIABLE,
+  isCutOff,
+  SEALED,
+  type StoredBackup,
+  tagsOfNext,
+} from "../../../../lib/contracts/backup-format";
 import { repositoryFolder } from "../../../../lib/contracts/backup-job";
 import { startIn } from "../../../../lib/contracts/container-spec";
 import { parseJson } from "../../../runtime/model/definition";
@@ -81,9 +87,10 @@ export class BackupRun {
     if (copy.isStream) this.beginStream();
     else this.copy = copy;
     const own = [`scheduled:${job.name}`, `volume:${copy.id}`];
+    const images = process.env[IMAGE_TAGS_VARIABLE]?.split(",") ?? [];
     const args = [
       ...["backup", "--json", "--quiet", "--stdin", "--stdin-filename", this.archive.slice(1)],
-      ...["--host", job.cluster, "--tag", [...own, `origin:${copy.origin}`, ...order].join()],
+      ...["--host", job.cluster, "--tag", [...own, `origin:${copy.origin}`, ...order, ...images].join()],
     ];
     const { result, problem } = await copy.read((file) =>
       copy.isStream ? this.sparingRoom(restic.run(args, file)) : restic.run(args, file),
