@@ -4,12 +4,15 @@ import { seedsOr } from "../support/seeds";
 import { describeTerraform } from "../support/terraform";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { KNOWN_CASES, randomStep, type Step } from "./steps";
+import { PACE, Rehearsal } from "./team/rehearsal";
+import { describeFindings, describeResults, Search } from "./team/search";
 import { Terminal } from "./terminal";
 import { User } from "./user";
 
 const SEEDS = seedsOr([]);
 const SECONDS = Number(process.env.SEARCH_SECONDS ?? Infinity);
 const STEPS = Number(process.env.SEARCH_STEPS ?? (SECONDS < Infinity ? Infinity : 20));
+const COMMANDS = Number(process.env.SEARCH_COMMANDS ?? (SECONDS < Infinity ? Infinity : 100));
 
 /** Time limit in seconds for each step of a seed. A deploy that waits in vain takes ten minutes. */
 const STEP_SEC = 900;
@@ -65,5 +68,28 @@ for (const seed of SEEDS)
         }
       },
       1000 * Math.min(STEPS * STEP_SEC, SECONDS + STEP_SEC),
+    );
+  });
+
+for (const seed of SEEDS)
+  describeTerraform(`seed ${seed} of a team`, () => {
+    it(
+      "breaks none of the five rules",
+      async () => {
+        const folder = temporaryDirectory();
+        const rehearsal = await Rehearsal.open(folder.directory, process.env.TESTED_COMMIT);
+        const onLine = (line: string) => void process.stderr.write(`${line}\n`);
+        const search = new Search(rehearsal, seed, PACE, process.env.VERBOSE ? onLine : undefined);
+        const end = Date.now() + 1000 * SECONDS;
+        try {
+          await search.play(() => search.commands < COMMANDS && Date.now() < end);
+        } finally {
+          await rehearsal.kept.end();
+          folder.remove();
+        }
+        onLine(describeResults([search]));
+        expect(describeFindings(seed, search.findings)).toBe("");
+      },
+      1000 * (Math.min(60 * COMMANDS, SECONDS) + 2 * STEP_SEC),
     );
   });

@@ -6,35 +6,45 @@ import { boxImage } from "../cycle/containers/box-image";
 import { KeptProject } from "../simulation/kept-project";
 import { createProject } from "./sources";
 
+/**
+ * Starts a rehearsal that builds images, and is kept.
+ *
+ * @param directory a folder with the folder `project`
+ * @param commit whose library and commands are tested, instead of those in the work tree
+ * @returns it, and the path of the program `cdktf-mesos`
+ */
+export async function rehearse(
+  directory: string,
+  commit?: string,
+  variables: NodeJS.ProcessEnv = {},
+): Promise<{ kept: KeptProject; program: string }> {
+  const project = join(directory, "project");
+  const product = commit ? join(directory, "product") : join(__dirname, "../..");
+  if (commit) {
+    fs.mkdirSync(product);
+    checkOutRelease(product, commit, ["tools"]);
+    fs.unlinkSync(join(project, "node_modules/cdktf-mesos/lib"));
+    fs.symlinkSync(join(product, "lib"), join(project, "node_modules/cdktf-mesos/lib"));
+  }
+  const storage = join(directory, "storage.conf");
+  fs.writeFileSync(
+    storage,
+    `[storage]\ndriver = "vfs"\ngraphroot = "${directory}/images"\nrunroot = "${directory}/run"\n`,
+  );
+  const program = join(product, "tools/bin/cdktf-mesos.js");
+  const env = { CDKTF_MESOS_BUILDER: "buildah", CONTAINERS_STORAGE_CONF: storage, ...variables };
+  return { kept: await KeptProject.run([program, "rehearse", "--keep"], project, env), program };
+}
+
 /** The second shell of a rehearsal of the shop. */
 export class Terminal {
-  /**
-   * @param directory an empty folder
-   * @param commit whose library and commands are tested, instead of those in the work tree
-   */
+  /** @param directory an empty folder */
   public static async open(directory: string, commit?: string): Promise<Terminal> {
     const project = join(directory, "project");
     await boxImage(directory);
     createProject(project, join(directory, "root"));
-    const product = commit ? join(directory, "product") : join(__dirname, "../..");
-    if (commit) {
-      fs.mkdirSync(product);
-      checkOutRelease(product, commit, ["tools"]);
-      fs.unlinkSync(join(project, "node_modules/cdktf-mesos/lib"));
-      fs.symlinkSync(join(product, "lib"), join(project, "node_modules/cdktf-mesos/lib"));
-    }
-    const storage = join(directory, "storage.conf");
-    fs.writeFileSync(
-      storage,
-      `[storage]\ndriver = "vfs"\ngraphroot = "${directory}/images"\nrunroot = "${directory}/run"\n`,
-    );
-    const program = join(product, "tools/bin/cdktf-mesos.js");
-    const env = { CDKTF_MESOS_BUILDER: "buildah", CONTAINERS_STORAGE_CONF: storage };
-    return new Terminal(
-      await KeptProject.run([program, "rehearse", "--keep"], project, env),
-      project,
-      program,
-    );
+    const { kept, program } = await rehearse(directory, commit);
+    return new Terminal(kept, project, program);
   }
 
   /** The commands and their output. */

@@ -155,7 +155,7 @@ export class LauncherMachine {
   }
 
   /** The control socket, with the fallback of the real one. */
-  private socketOf(caller: HostProcess): LauncherClient {
+  public socketOf(caller: HostProcess): LauncherClient {
     const send = <T>(call: (client: LauncherClient) => Promise<T>): Promise<T> =>
       new Promise((done) => {
         const { daemon, client } = this;

@@ -1,3 +1,4 @@
+import { ONE_OFF_NAME } from "../../../../lib/contracts/one-off-format";
 import { labelOf, type TaskInfo } from "../../../../machines/runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../../machines/runtime/model/ids";
 import type { Amounts } from "../../../../machines/runtime/model/mesos-json";
@@ -18,6 +19,8 @@ export class Task {
   public readonly version: string;
   public readonly volumes: readonly string[];
   public readonly isRun: boolean;
+  /** Whether the command `run` has started it. Its `id` is then made up. */
+  public readonly isOneOff: boolean;
   /** The seconds of processor time that it had used when its agent was last asked, and that time. */
   public used = { seconds: 0, at: 0 };
   /** Why its container cannot be launched. */
@@ -41,7 +44,8 @@ export class Task {
     public readonly agent: Agent,
     public readonly launcher?: Process,
   ) {
-    const id = parseTaskId(info.task_id.value);
+    this.isOneOff = info.name === ONE_OFF_NAME;
+    const id = parseTaskId(this.isOneOff ? `${ONE_OFF_NAME}-1-${"0".repeat(14)}` : info.task_id.value);
     if (id === undefined) throw new Error(`a task has the id ${info.task_id.value}`);
     this.id = id;
     this.info = info as TaskInfo;

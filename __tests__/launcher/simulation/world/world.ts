@@ -20,6 +20,8 @@ export class World {
   public violation?: string;
   /** Whether the last step may have resolved a promise. */
   public hasPromises = false;
+  /** Whether it may have written to one of Node's streams, in which ticks and promises alternate. */
+  public hasStreams = false;
   /** Whether messages are often late, and status updates and answers get lost. */
   public isCongested = false;
   /** A binary heap. */
@@ -83,6 +85,11 @@ export class World {
       .then(() => (isOver = true));
     this.hasPromises = true;
     for (let stepsAtOnce = 0; !isOver && this.violation === undefined;) {
+      if (this.hasStreams) {
+        this.hasStreams = this.hasPromises = false;
+        await new Promise((done) => setImmediate(done));
+        continue;
+      }
       if (this.hasPromises) {
         this.hasPromises = false;
         // A tick that is asked for within a promise comes after all other promises, and needs no system call.
