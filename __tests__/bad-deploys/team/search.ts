@@ -54,8 +54,11 @@ const TRIES = 3;
 /** The number of rounds in the transcript of a finding. */
 const SHOWN_ROUNDS = 8;
 
-const admits = ({ password, isPrivate }: Sources, visitor: Visitor): boolean =>
-  (password === undefined || password === visitor.password) && !(isPrivate && visitor.isOutside);
+/** @param later the programs of later deploys. A changed password applies at once, because the old one may have leaked */
+function admits({ password, isPrivate }: Sources, visitor: Visitor, later: readonly Sources[] = []): boolean {
+  const passwords = [password, ...later.flatMap((one) => one.password ?? [])];
+  return (password === undefined || passwords.includes(visitor.password)) && !(isPrivate && visitor.isOutside);
+}
 
 export class Search {
   public readonly findings: Finding[] = [];
@@ -326,7 +329,8 @@ export class Search {
       if (known.programs.every((one) => admits(one, visitor))) continue;
       const { status, release } = await this.ground.visit(environment, visitor);
       const programs = known.programs.filter((one) => one.release === release);
-      if (status !== 200 || programs.length === 0 || programs.some((one) => admits(one, visitor))) continue;
+      const isAdmitted = programs.some((one) => admits(one, visitor, known.programs.slice(known.programs.indexOf(one))));
+      if (status !== 200 || programs.length === 0 || isAdmitted) continue;
       this.report(
         "guards",
         `release ${release} of ${environment} has answered the visitor ${JSON.stringify(visitor)}`,
