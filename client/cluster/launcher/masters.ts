@@ -18,6 +18,9 @@ export type Call<Name extends RequestName> = [
 
 /** The launchers of a cluster. Each master keeps the definitions on its own, so a change goes to all, and a question to any. */
 export class Masters {
+  /** Once they have accepted a change, a failed question must not read as if nothing had happened. */
+  private hasChanged = false;
+
   constructor(
     public readonly hosts: readonly string[],
     public readonly on: Ask,
@@ -36,7 +39,7 @@ export class Masters {
       errors.push(answer.error);
       if (!answer.error.isMissed) break;
     }
-    throw joined(errors);
+    throw joined(errors, this.hasChanged);
   }
 
   /** Asks all masters at once, and returns the result or the error of each. */
@@ -52,7 +55,9 @@ export class Masters {
   public async all<Name extends RequestName>(
     ...call: Call<Name>
   ): Promise<{ results: ResultOf<Name>[]; missed: string[] }> {
-    return settled(await this.each(...call));
+    const outcome = settled(await this.each(...call));
+    this.hasChanged = true;
+    return outcome;
   }
 
   /** The same masters with the leader first, if it answers, and last those that could not be reached. */
@@ -103,13 +108,12 @@ export function settled<Result>(answers: readonly Answer<Result>[]): { results: 
   return { results, missed: errors.map(({ host }) => host) };
 }
 
-function joined(errors: readonly LauncherError[]): LauncherError {
+function joined(errors: readonly LauncherError[], hasChanged = false): LauncherError {
   const last = errors.at(-1);
   if (last === undefined) return new LauncherError("", "unreachable", "the cluster has no master");
   const text = errors.map(({ host, message }) => `${host}: ${message}`).join("; ");
-  return new LauncherError(
-    last.host,
-    last.code,
-    last.isMissed ? `no master could be queried: ${text}` : text,
-  );
+  const missed = hasChanged
+    ? `the masters have accepted the change, but then the connection failed: ${text}; to check, run: npx ${COMMAND} status`
+    : `no master could be queried: ${text}`;
+  return new LauncherError(last.host, last.code, last.isMissed ? missed : text);
 }

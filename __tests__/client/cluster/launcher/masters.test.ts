@@ -29,6 +29,18 @@ describe("Masters", () => {
     await expect(asked).rejects.toMatchObject({ code: "no-leader", message: "a: no" });
   });
 
+  it("says that a change was made, if the connection breaks afterwards", async () => {
+    const hosts: Parameters<typeof mastersAmong>[0] = { a: new TestHost() };
+    const masters = mastersAmong(hosts);
+    await masters.all("ping", {});
+    Object.assign(hosts, { a: failing("lost") });
+
+    await expect(masters.any("is-leading", {})).rejects.toThrow(
+      /^the masters have accepted the change, .* status$/,
+    );
+    await expect(mastersAmong(hosts).any("is-leading", {})).rejects.toThrow(/^no master could be queried/);
+  });
+
   it("names the masters that a change has missed", async () => {
     const masters = mastersAmong({ a: undefined, b: follower(), c: new TestHost() });
 
