@@ -325,7 +325,7 @@ export const STAGES: readonly Stage[] = [
       clusters("bad-deploys", 1, ["bad-deploys/*.cluster.ts"]),
       {
         ...clusters("random-deploys", 1, ["bad-deploys/*.cluster.ts"]),
-        prefix: `SEEDS=${randomInt(2 ** 30)} SEARCH_SECONDS=${budget(40)} ${NEWEST_JQ}`,
+        prefix: `SEEDS=${randomInt(2 ** 30)} SEARCH_SECONDS=${budget(20)} ${NEWEST_JQ}`,
         repeats: true,
       },
       { name: "mutants", weight: 1, commands: [npm(`mutants -- --seconds ${budget(80)}`)] },

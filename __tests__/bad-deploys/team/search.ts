@@ -57,7 +57,9 @@ const SHOWN_ROUNDS = 8;
 /** @param later the programs of later deploys. A changed password applies at once, because the old one may have leaked */
 function admits({ password, isPrivate }: Sources, visitor: Visitor, later: readonly Sources[] = []): boolean {
   const passwords = [password, ...later.flatMap((one) => one.password ?? [])];
-  return (password === undefined || passwords.includes(visitor.password)) && !(isPrivate && visitor.isOutside);
+  return (
+    (password === undefined || passwords.includes(visitor.password)) && !(isPrivate && visitor.isOutside)
+  );
 }
 
 export class Search {
@@ -264,8 +266,10 @@ export class Search {
       this.failures = this.failures.filter(({ environment }) => environment !== run.environment);
     if (!run.isAlone && kind === "destroy") known.isWanted = false;
     if (kind === "backup" || kind === "restore") known.unsaved.clear();
+    // A backup that is named by its id may be of any age.
+    const isNamed = run.words.some((word) => /^[\da-f]{8}$/.test(word));
     if (kind === "restore" && run.words.includes("--auto-approve"))
-      known.records = known.records.intersection(known.backedUp ?? known.records);
+      known.records = known.records.intersection(isNamed ? new Set() : (known.backedUp ?? known.records));
     if (kind === "destroy" && run.environment === "pr-5") known.records.clear();
   }
 
@@ -329,7 +333,9 @@ export class Search {
       if (known.programs.every((one) => admits(one, visitor))) continue;
       const { status, release } = await this.ground.visit(environment, visitor);
       const programs = known.programs.filter((one) => one.release === release);
-      const isAdmitted = programs.some((one) => admits(one, visitor, known.programs.slice(known.programs.indexOf(one))));
+      const isAdmitted = programs.some((one) =>
+        admits(one, visitor, known.programs.slice(known.programs.indexOf(one))),
+      );
       if (status !== 200 || programs.length === 0 || isAdmitted) continue;
       this.report(
         "guards",

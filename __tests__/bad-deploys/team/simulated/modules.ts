@@ -34,7 +34,6 @@ export function compile(source: string, filename: string, parameters: readonly s
     swcrc: false,
   });
   // The block lets a file declare the name of a parameter.
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- this is a module loader
   return new Function(...parameters, `"use strict"; {${code}\n}\n//# sourceURL=${filename}`) as (
     ...args: unknown[]
   ) => void;

@@ -127,7 +127,9 @@ export class ModelPlan {
   }
 
   private changesOf(block: string): Change[] {
-    const [known, { "//": _, ...args } = {}] = [this.planned.get(block), this.blocks.get(block)];
+    const known = this.planned.get(block);
+    // The metadata names resources too.
+    const args: Block = { ...this.blocks.get(block), "//": undefined };
     if (known !== undefined || !this.blocks.has(block)) return known ?? [];
     this.planned.set(block, []);
     const needs = [

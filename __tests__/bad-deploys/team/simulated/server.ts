@@ -218,7 +218,10 @@ export class Server implements Witness {
     const { variables = [] } = task.info.command.environment ?? {};
     return this.variables.getOrInsertComputed(task, () =>
       Object.fromEntries(
-        variables.map(({ name, value, secret }) => [name, value ?? atob(`${secret?.value.data}`)]),
+        variables.map(({ name, value, secret }) => [
+          name,
+          secret?.type === "VALUE" ? atob(secret.value.data) : `${value}`,
+        ]),
       ),
     );
   }

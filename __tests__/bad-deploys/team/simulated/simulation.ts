@@ -96,7 +96,7 @@ class Simulation implements Ground, Outside {
   public now = () => EPOCH + this.world.time;
   public sleep = (seconds: number) => this.world.sleep(seconds);
   public replicas: Ground["replicas"] = () =>
-    this.server.replicas().map(({ task: _, ...replica }) => replica);
+    this.server.replicas().map((replica) => ({ ...replica, task: undefined }));
   public visit: Ground["visit"] = async (...args) => this.server.visit(...args);
 
   public records: Ground["records"] = (environment) =>
