@@ -22,6 +22,7 @@ const STEP_SOURCES = [
   ...["cluster", "ssh-keys", "system", "terminal"].map((folder) => `client/${folder}`),
   "client/terraform/interrupted-terraform.ts",
   "lib/contracts",
+  "cli/migration/old-records.ts",
   "cli/migration/old-removals.ts",
 ];
 /** The scripts that the steps run or send, each made of these files. */

@@ -1,9 +1,10 @@
+import { summarize } from "../../cli/deploy/summary";
 import { checkPulledDatabases } from "../../cli/deploy/pulled-databases";
 import { refuseLostData } from "../../cli/deploy/kept-data";
 import { plannedCommits } from "../../cli/deploy/planned-commits";
 import { resourcesOf } from "../../cli/deploy/summary/changes";
 import { type ComposeApplicationProps, MesosTask, type MesosTaskProps, TaskImage } from "../../lib";
-import { knownServices, RECORD_KEY, recordText, type ServiceData } from "../../lib/contracts/data-losses";
+import { knownServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { postgresVersionIn } from "../../lib/contracts/database-images";
 import { refuseVersions, versionChanges, versionWarnings } from "../../lib/contracts/database-versions";
 import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
@@ -32,9 +33,8 @@ function recorded(services: Keys, props: Partial<ComposeApplicationProps> = {}):
 
 /** The refusal or the warnings of the last of several deploys. */
 function verdict(...records: ServiceData[][]): string {
-  const inputOf = (services: ServiceData[]) => ({ [RECORD_KEY]: recordText(services) });
   const earlier = records.slice(0, -1);
-  const known = earlier.reduce((memory, one) => knownServices(inputOf(one), inputOf(memory)), []);
+  const known = knownServices(earlier.flat());
   const changes = versionChanges(earlier.at(-1) ?? [], records.at(-1) ?? [], known);
   try {
     refuseVersions(changes);
@@ -211,16 +211,19 @@ describe("the plan of a task", () => {
     expect(summaryOf(planOf(old, old)).data).toEqual([]);
   });
 
-  it("has the warning", () => {
+  it("has the warning", async () => {
     const [old, edited] = ["mysql:8.0", "mysql:8.4"].map((image) => stackWith(image, "/var/lib/mysql"));
+    const planned = { name: "test", folder: "", lines: [], ...planOf(old, edited) };
 
-    expect(summaryOf(planOf(old, edited)).warnings).toEqual([expect.stringContaining("MySQL 8.4")]);
+    const { warnings } = summarize({ ...planned, warnings: await refuseLostData(planned) });
+
+    expect(warnings).toEqual([expect.stringContaining("MySQL 8.4")]);
   });
 
   describe("with --pull", () => {
     function pull(tag: string, majors: (string | undefined)[], path = HOME): string[] {
       const changes = resourcesOf(stackWith(tag, path));
-      const cluster = changes.find((one) => one.metadata.checksData)?.cluster;
+      const cluster = changes.find((one) => one.metadata.keepsManifest)?.cluster;
       const pulls = [{ name: "db", cluster, from: "sha256:old", to: "sha256:new" }];
       const pins = [{ name: "db", tag, digest: "sha256:new", isPulled: true }];
       const lookUp = (images: readonly string[]) => images.map((one) => majors[one.endsWith("old") ? 0 : 1]);

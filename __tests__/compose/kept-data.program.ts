@@ -2,11 +2,11 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
+import type { AskAll } from "../../client/cluster/data-guard";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../lib";
 import { lostData, refuseLostData } from "../../cli/deploy/kept-data";
 import { changesOf } from "../../cli/deploy/summary/changes";
 import { movedFolders } from "../../cli/deploy/summary/data-records";
-import type { Declaration } from "../../cli/deploy/summary/declarations";
 import { readStack } from "../../client/stacks/stack-files";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import {
@@ -98,8 +98,11 @@ describeTerraform("a live Compose application", () => {
       for (const { address, change } of earlier.plan?.resource_changes ?? [])
         if (address.includes("ComposeData")) Object.assign(change, { before: null });
       const lostWith = (spec: object, isJob?: boolean) =>
-        lostData(earlier, () =>
-          Promise.resolve(new Map([["home", new Map([["blog-db", { spec, isJob } as Declaration]])]])),
+        lostData(
+          earlier,
+          () =>
+            (async (request: string) =>
+              request === "declarations" ? [[{ name: "blog-db", spec, isJob }]] : []) as AskAll,
         );
       const store = {
         path: "/.image-volumes",

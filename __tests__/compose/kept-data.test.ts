@@ -192,11 +192,7 @@ it("records no edit that has not reached the masters, or that an agent refuses",
       scope: record,
       resolver: new DefaultTokenResolver(new StringConcat()),
     }),
-  ).toEqual([
-    expect.stringContaining("Launcher_Master1"),
-    expect.stringContaining("AgentCheck"),
-    expect.stringContaining("DataMemory"),
-  ]);
+  ).toEqual([expect.stringContaining("Manifest"), expect.stringContaining("AgentCheck")]);
 });
 
 describe("dataFolders", () => {
@@ -307,7 +303,7 @@ it("the gate of a plain apply holds your resources and modules, but names none t
   new TerraformData(stack, "Old", {}).moveTo("new");
 
   const resources = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template);
-  const held = resources.find(({ id }) => id.includes("DataGate"))?.args.depends_on;
+  const held = resources.find(({ id }) => id.includes("_Release_"))?.args.depends_on;
 
   expect(held).toEqual(expect.arrayContaining(["module.Queue", "terraform_data.New"]));
   expect(held).not.toContain("terraform_data.Old");

@@ -66,7 +66,7 @@ describe("the check of the agents", () => {
         all.filter(
           (one) =>
             one === check ||
-            /Launcher_(Links|ComposeData|DataGate|Release)/.test(one.id) ||
+            /Launcher_(Links|ComposeData|Release)/.test(one.id) ||
             installing().includes(one),
         ),
       );

@@ -21,13 +21,13 @@ function releaseOf(more: (stack: TerraformStack) => unknown = () => undefined, f
   return { all, block, watched: (block.lifecycle as Block).replace_triggered_by as string[] };
 }
 
-it("is destroyed before all but the gate of the data, and has the folder of each task", () => {
+it("is destroyed before all else, and has the folder of each task", () => {
   const { all, block } = releaseOf();
-  const others = all.map(({ address }) => address).filter((one) => !/_Release_|_DataGate_/.test(one));
+  const others = all.map(({ address }) => address).filter((one) => !one.includes("_Release_"));
 
   expect(block.depends_on).toEqual(others.sort());
-  expect(stepsIn(block).map(({ name }) => name)).toEqual(["record-release", "check-release"]);
-  expect(stepInput(block, "check-release")?.sources).toEqual({
+  expect(stepsIn(block).map(({ name }) => name)).toEqual(["record-release", "check-manifest"]);
+  expect(stepInput(block, "check-manifest")?.sources).toEqual({
     project: "../../..",
     folders: { web: EXAMPLE, cache: "." },
   });

@@ -60,7 +60,7 @@ describe("Teardown", () => {
         service: "${each.key}",
         owner: "${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}",
       },
-      provisioner: [runsStep("check-data"), STOPPER],
+      provisioner: [runsStep("check-manifest"), STOPPER],
       depends_on: ["terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B"],
     });
   });

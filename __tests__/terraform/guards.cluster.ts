@@ -4,6 +4,10 @@ import * as fs from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { LocalBackend, S3Backend, TerraformResource, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { readStack } from "../../client/stacks/stack-files";
+import { allResourcesOf, type Block } from "../../client/stacks/template";
+import { RECORD_KEY } from "../../lib/contracts/data-losses";
+import { stepEnvironment, stepIn } from "../../lib/contracts/step-format";
 import { ComposeApplication, type ComposeApplicationProps, ConstructPaths, HostCluster } from "../../lib";
 import { savedRecordsFile } from "../../lib/contracts/hand-over-format";
 import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
@@ -40,10 +44,14 @@ interface Edit {
   readonly props?: Partial<ComposeApplicationProps>;
 }
 
+/** No master answers, so they know only the state. `data-guard.test.ts` has what the masters add. */
 function keepOnlyGuards(resource: TerraformResource): void {
-  const guards = resource.provisioners?.filter(
-    (step) => "command" in step && step.command.endsWith("check-data"),
-  );
+  const guards = resource.provisioners?.flatMap((one) => {
+    if (!("command" in one) || one.command !== "check-manifest") return [];
+    const step = one.when === "destroy" ? undefined : stepIn(one.environment ?? {}, "template");
+    if (step === undefined) return one;
+    return { ...one, environment: stepEnvironment({ ...step, input: { ...step.input, access: undefined } }) };
+  });
   resource.provisioners = guards?.length ? guards : undefined;
   if (!guards?.length) resource.addOverride("provisioner", undefined);
 }
@@ -201,7 +209,7 @@ describeTerraform("a deployed application", () =>
       const stack = project.stack("one");
       const stored = async (pattern: RegExp) =>
         Object.keys(await stack.resources()).filter((one) => pattern.test(one));
-      await stack.forget(...(await stored(/DataGate/)));
+      await stack.forget(...(await stored(/_Release_/)));
 
       const { code, output } = await declare({ props: { applicationName: "shop" } }).apply();
 
@@ -211,16 +219,34 @@ describeTerraform("a deployed application", () =>
       await deploy({});
     });
 
-    it("remembers the folders of a service that was removed some deploys ago", async () => {
+    it("remembers the removed services of an earlier release's state, until the masters have them", async () => {
       const without = { services: { db: { skip: true } } };
-      await deploy({ props: without });
-      await deploy({ props: { ...without, abandonedData: ["other"] } });
-      fs.rmSync(join(project.stack("one").directory, "known-data"), { recursive: true });
-      await expectNoChanges({ props: { ...without, abandonedData: ["other"] } });
+      const recordOf = (stack: StackFolder) =>
+        allResourcesOf(readStack(stack.directory)).find(({ id }) => id.includes("ComposeData")) as {
+          id: string;
+          args: Block;
+        };
+      const withDb = recordOf(declare({})).args.input as Block;
+      const stack = declare({ props: without });
+      const [template, { id }] = [readStack(stack.directory), recordOf(stack)];
+      const memory = id.replace("ComposeData", "DataMemory");
+      const records = template.resource?.terraform_data as Record<string, Block>;
+      const lifecycle = { create_before_destroy: true };
+      records[memory] = { triggers_replace: { [RECORD_KEY]: withDb[RECORD_KEY] }, lifecycle };
+      Object.assign(records[id] as Block, { depends_on: [`terraform_data.${memory}`] });
+      fs.writeFileSync(join(stack.directory, "cdk.tf.json"), JSON.stringify(template));
+      expect(await stack.apply()).toMatchObject({ code: 0 });
+      await stack.forget(
+        ...Object.keys(await stack.resources()).filter((one) => /_(?:Manifest|Release)_/.test(one)),
+      );
 
-      await expectRefusal({ volume: "new" }, ADVICE);
+      const refused = await declare({ volume: "new" }).apply();
+      expect([refused.code, refused.output]).toEqual([1, expect.stringContaining(ADVICE)]);
+      expect(Object.keys(await stack.resources())).toContain(`terraform_data.${memory}`);
 
-      await deploy({ volume: "new", props: KEPT });
+      const { code, output } = await declare({ volume: "new", props: KEPT }).apply();
+      expect(code).toBe(0);
+      expect(output).toMatch(/_Manifest_\w+: Creation complete[^]*_DataMemory_\w+: Destroying/);
     });
 
     it("can be destroyed in spite of a refused edit", async () => {

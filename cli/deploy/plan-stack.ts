@@ -52,7 +52,7 @@ export class StackPlanner {
    *
    * @throws Error if a service would lose its data, unless only a part is deployed: `completed` checks that
    */
-  public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
+  public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<DeployPlan> {
     if (this.options.start !== false) this.moves.askEarly(runner);
     if (this.isPart(runner)) {
       const lenient = withoutRefusals(runner.template);
@@ -61,12 +61,11 @@ export class StackPlanner {
     }
     const planned = await runner.plan(false, signal, [], this.repaired(runner));
     refuseRenamedCluster(planned.plan);
-    await refuseLostData(planned);
-    return planned;
+    return { ...planned, warnings: await refuseLostData(planned) };
   }
 
   /** The plan to apply. It is the first one, unless the masters or the registries add to it, or only some services are named. */
-  public async completed(runner: StackRunner, planned: PlannedStack): Promise<DeployPlan> {
+  public async completed(runner: StackRunner, planned: DeployPlan): Promise<DeployPlan> {
     const { session } = this;
     const { plan, template } = planned;
     const changes = plan === undefined ? resourcesOf(template) : changesOf(plan, template);
@@ -98,6 +97,7 @@ export class StackPlanner {
     if (names !== undefined) last = await planPart(runner, part, replaced, session.stop.signal);
     else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
     return {
+      warnings: planned.warnings,
       ...last,
       origin: await plannedCommits(last, included),
       promoted: await promotion?.choose(

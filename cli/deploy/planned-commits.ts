@@ -1,7 +1,6 @@
 /** Compares the commits of a checkout with the live ones, for a plan that changes something. */
-import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { mastersOf } from "../../client/cluster/launcher";
-import { type ClusterOutput, ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
+import { type DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import {
   type Checkout,
   inMemory,
@@ -10,14 +9,13 @@ import {
   repositoriesOf,
 } from "../../client/cluster/releases/checkout";
 import { judgeCommits } from "../../client/cluster/releases/older-commit";
-import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { readProject, stackFolder } from "../../client/stacks/stack-files";
 import { type Block, stepInput } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Sources } from "../../lib/contracts/release-format";
-import type { LiveCommits } from "../../lib/contracts/requests/releases";
 import { changesOf, resourcesOf } from "./summary/changes";
 import type { PlannedCommit } from "./summary/summary";
+import { askAll, resultsOn } from "./summary/masters";
 import { type Job, tasksOf } from "./summary/tasks";
 
 /** The part of a plan that is about commits. */
@@ -36,7 +34,7 @@ export interface PlannedCommits {
 export async function plannedCommits(
   { plan, template, folder }: PlannedStack,
   included: readonly Pick<Job, "name">[],
-  ask = askLiveCommits,
+  ask = askAll,
 ): Promise<PlannedCommits | undefined> {
   if (plan === undefined) return undefined;
   const [changes, memo] = [changesOf(plan, template), inMemory()];
@@ -57,7 +55,7 @@ export async function plannedCommits(
     const output = outputs.find(({ name }) => name === cluster);
     const { successions, ...verdict } = judgeCommits(
       checkout,
-      output ? await ask(output, folder, names) : [],
+      await ask(output, folder)("live-commits", { names }),
     );
     const commits = repositoriesOf(checkout).map(({ folder: top, commit }) => ({
       ...commit,
@@ -87,7 +85,8 @@ export async function refuseOlderCommits(project: string, cluster: DeployedClust
     for (const { block } of resourcesOf(template)) {
       const checkout = checkoutIn(block, stackFolder(project, name), memo);
       if (checkout === undefined) continue;
-      const { refusal } = judgeCommits(checkout, await liveCommitsOn(cluster, [...checkout.tasks.keys()]));
+      const live = await resultsOn(cluster)("live-commits", { names: [...checkout.tasks.keys()] });
+      const { refusal } = judgeCommits(checkout, live);
       if (refusal !== undefined) throw new Error(refusal);
     }
 }
@@ -104,21 +103,4 @@ function unescaped({ project, folders }: Sources): Sources {
   const plain = (text: string): string => text.replace(/([$%])\1\{/g, "$1{");
   const entries = Object.entries(folders).map(([name, folder]) => [name, plain(folder)] as const);
   return { project: plain(project), folders: Object.fromEntries(entries) };
-}
-
-/** The answers of the masters that have one. A deploy that needs the others fails by itself. */
-async function askLiveCommits(
-  output: ClusterOutput,
-  folder: string,
-  names: readonly string[],
-): Promise<LiveCommits[]> {
-  try {
-    return await liveCommitsOn(await withKeyAgents(clusterOf(output, folder)), names);
-  } catch {
-    return [];
-  }
-}
-
-async function liveCommitsOn(cluster: DeployedCluster, names: readonly string[]): Promise<LiveCommits[]> {
-  return (await mastersOf(cluster).each("live-commits", { names })).flatMap(({ result }) => result ?? []);
 }

@@ -89,8 +89,7 @@ export class Steps {
    * @throws Error unless the user answers yes
    */
   public async ask(planned: PlannedStack, lines: readonly string[], question: string): Promise<void> {
-    await refuseLostData(planned);
-    await showPlan(planned, this.options);
+    await showPlan({ ...planned, warnings: await refuseLostData(planned) }, this.options);
     if (lines.length > 0) ["", ...lines].forEach(print);
     if (planned.plan !== undefined) await confirm(question, this.options, this.signal);
   }

@@ -1,6 +1,6 @@
 /** Reads the parts of a definition that all formats share. */
 import type { TaskInfo, Variable } from "../../lib/contracts/definition-format";
-import type { Deployed } from "../deploy/kept-data";
+import type { Deployed } from "../../client/cluster/data-guard";
 
 type Definition = Partial<TaskInfo>;
 

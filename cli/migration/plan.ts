@@ -2,7 +2,7 @@
 import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { databaseOf } from "../../lib/contracts/database-images";
 import { refuseVersions, versionChanges } from "../../lib/contracts/database-versions";
-import { liveData, refuseUnset } from "../deploy/kept-data";
+import { liveData, refuseUnset } from "../../client/cluster/data-guard";
 import { type ContainerData, containerData, type Copy } from "./container-data";
 import { graceIn, imageIn, memoryIn, dataIn } from "./definitions";
 import {

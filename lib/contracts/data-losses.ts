@@ -33,7 +33,7 @@ export interface Database {
   readonly isAtHome?: boolean;
 }
 
-/** Where a service or a job keeps its data. The state has a list of these, so it is a stored format. */
+/** Where a service or a job keeps its data. The state and the masters have lists of these, so it is a stored format. */
 export interface ServiceData {
   readonly task: string;
   /** The name of its Compose application. */
@@ -95,7 +95,7 @@ export interface MountMove {
   readonly hidden?: DataFolder;
 }
 
-/** Key of the list of services, in the input of the record and in the trigger of its memory. */
+/** Key of the list of services in the input of the record. */
 export const RECORD_KEY = "compose_data";
 
 /** A list in the input of a resource; empty for any other resource. Only records of earlier formats have `removed`. */
@@ -105,20 +105,14 @@ export function recordedServices(input: unknown, list: "services" | "removed" = 
 }
 
 /**
- * The last entry of each service with data that was ever deployed.
+ * The last entry of each service, with the databases that it has had.
  *
- * @param input that of the deployed record
- * @param memory the trigger of the deployed memory
+ * @param entries the oldest first
  */
-export function knownServices(input: unknown, memory?: unknown): ServiceData[] {
-  const all = [
-    ...recordedServices(memory),
-    ...recordedServices(input, "removed"),
-    ...recordedServices(input),
-  ];
+export function knownServices(entries: readonly ServiceData[]): ServiceData[] {
   const latest = new Map<string, ServiceData>();
-  for (const one of all) latest.set(one.task, withWrittenDatabases(one, latest.get(one.task)));
-  return [...latest.values()].filter(({ mounts, store }) => mounts.length > 0 || store !== undefined);
+  for (const one of entries) latest.set(one.task, withWrittenDatabases(one, latest.get(one.task)));
+  return [...latest.values()];
 }
 
 function withWrittenDatabases(service: ServiceData, earlier: ServiceData | undefined): ServiceData {
@@ -126,11 +120,6 @@ function withWrittenDatabases(service: ServiceData, earlier: ServiceData | undef
   if (database?.version === undefined) return { ...service, writtenDatabases: written };
   const others = written?.filter((one) => !sharesData(one, database)) ?? [];
   return { ...service, writtenDatabases: [...others, database] };
-}
-
-/** The file in the stack's folder through which a run of `check-data` passes those to the new memory. */
-export function memoryFile(record: string, id: string): string {
-  return `known-data/${record}/${id}.json`;
 }
 
 /** The value for `RECORD_KEY`: JSON in which Terraform finds no template, and no character to normalize. The order does not change it. */

@@ -6,8 +6,14 @@ import type { DeclaredAccess, StepAccess } from "./step-access";
 
 /** By the names of the steps. */
 export interface DeployStepInputs {
-  /** The first step of a plain apply. It fails if a commit is older than the live one. */
-  "check-release": OnMasters & OfRelease;
+  /** Refuses an older commit, and a deploy after which a task would lack its data. It checks what its input has. */
+  "check-manifest": Partial<OnMasters & OfRelease & OfRecord> & {
+    readonly stack: string;
+    /** Whether its resource is being created, so this is no destroy. */
+    readonly isCreation?: boolean;
+  };
+  /** Gives the masters the record of data. */
+  "keep-manifest": OnMasters & OfRecord & { readonly owner: Owner };
   /** Records a complete deploy. It never fails. */
   "record-release": OnMasters & OfRelease;
   /** Fails if no agent has the present format. */
@@ -57,6 +63,14 @@ export interface OnMasters {
 export interface OfRelease {
   readonly stack: string;
   readonly sources: Sources;
+}
+
+/** The record of a stack's data. That of a large stack would not fit into the environment of a step. */
+export interface OfRecord {
+  /** The name of its resource, and the hash of its declared text. */
+  readonly record: { readonly name: string; readonly hash: string };
+  /** The tasks of a deploy that leaves others pending. */
+  readonly only?: readonly string[];
 }
 
 /** The inputs that services and jobs share. */

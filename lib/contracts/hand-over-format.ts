@@ -1,4 +1,5 @@
 /** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets in clear text. */
+import type { Manifest } from "./manifest-format";
 import type { History } from "./release-format";
 import type { Owner } from "./requests/deploys";
 import type { Scale } from "./scale-format";
@@ -32,6 +33,8 @@ export interface HandOver {
   readonly history?: History;
   /** Only in a record whose name begins with `RULES_PREFIX`. That has nothing else. */
   readonly trafficRules?: readonly TrafficRule[];
+  /** Only in a record whose name begins with `MANIFEST_PREFIX`. That has nothing else. */
+  readonly manifest?: Manifest;
   readonly service?: {
     /** By the names of their replicas. */
     readonly completions: Readonly<Record<string, Completion | undefined>>;

@@ -23,10 +23,8 @@ export interface ResourceMetadata {
   readonly isGuard?: true;
   /** It records the table of exposure. These are the keys for its cluster's `ways` and then `sharedWays`, or empty for a closed way. */
   readonly exposes?: readonly string[];
-  /** It runs the step `check-data` when the hash of its cluster's record of data changes. */
-  readonly checksData?: true;
-  /** Its trigger has the services that earlier records of data have had. */
-  readonly remembersData?: true;
+  /** It checks its cluster's record of data, and gives it to the masters. */
+  readonly keepsManifest?: true;
   /** It refuses a plan that removes subnets with agents, so `renew` leaves it out. */
   readonly keepsSubnets?: true;
   /** Its destroy contacts machines. With `forget`, no resource has this. */

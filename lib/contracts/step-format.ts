@@ -56,5 +56,5 @@ export function stepIn(
 
 /** The machines that the program names for a step. */
 export function machinesIn({ input }: Step): readonly MachineAccess[] {
-  return "access" in input && "machines" in input.access ? input.access.machines : [];
+  return "access" in input && input.access && "machines" in input.access ? input.access.machines : [];
 }

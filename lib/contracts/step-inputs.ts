@@ -84,13 +84,6 @@ export interface StepInputs extends DeployStepInputs {
     readonly ecr?: EcrRepository;
   };
   "try-builds": OnMachine & { readonly service: string; readonly builds: readonly ImageBuild[] };
-  /** `record` and `memory` name resources, and `hash` is that of the declared record. `id` is that of the resource that the step creates. */
-  "check-data": {
-    readonly record: string;
-    readonly memory: string;
-    readonly hash: string;
-    readonly id?: string;
-  };
   "leave-majority": { readonly cluster: string; readonly master: string; readonly masterCount: number };
   "return-to-majority": { readonly cluster: string; readonly master: string };
   "restore-certificates": OnMachine & { readonly cluster: string };

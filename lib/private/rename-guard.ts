@@ -75,11 +75,6 @@ export function keepApplicationName(scope: IConstruct, keys: Keys, value: string
   RenameGuard.of(scope).entries.push({ rule: "name", keys, value, line, isKept: true });
 }
 
-/** The resource that records the paths in the stack of a construct. It waits for nothing. */
-export function pathRecordOf(scope: IConstruct): TerraformData {
-  return RenameGuard.of(scope);
-}
-
 /** One for each stack, at a path that no refactoring changes. Terraform keeps the old value of each ignored key, so a condition can read it. */
 class RenameGuard extends TerraformData {
   public static of(scope: IConstruct): RenameGuard {

@@ -17,6 +17,7 @@ import { type TerraformProject, terraformProject } from "../../support/terraform
 
 jest.mock("../../../cli/deploy/summary/masters", () => ({
   askMasters: async () => new Map(),
+  askAll: () => async () => [],
   clustersToAsk: () => [],
 }));
 

@@ -110,10 +110,8 @@ test("a plan lists no destroyed resource of tasks that move away", () => {
   expect(destroyed.map(({ name }) => name.split("_")[2])).toEqual([
     "AgentCheck",
     "ComposeData",
-    "DataCheck",
-    "DataGate",
-    "DataMemory",
     "Links",
+    "Manifest",
     "Release",
   ]);
 });

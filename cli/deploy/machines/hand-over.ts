@@ -9,13 +9,11 @@ import {
   SAVED_RECORDS_MS,
   savedRecordsFile,
 } from "../../../lib/contracts/hand-over-format";
-import { HISTORY_PREFIX } from "../../../lib/contracts/release-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { RULES_PREFIX } from "../../../lib/contracts/traffic-rules";
 
 /** Records on this computer, while no master has them. */
 interface Saved {
@@ -116,9 +114,8 @@ async function sendRecords(cluster: DeployedCluster, records: readonly HandOver[
         `the master ${host} has not taken the records of the services and jobs: ${stderr}; run npx ${COMMAND} replace again`,
       );
   }
-  return [...lines.keys()].filter(
-    (name) => !name.startsWith(HISTORY_PREFIX) && !name.startsWith(RULES_PREFIX),
-  );
+  // The name of a task has no dot, unlike that of any other record.
+  return [...lines.keys()].filter((name) => !name.includes("."));
 }
 
 function idsOf({ masters, instanceIds }: DeployedCluster): string[] {

@@ -73,7 +73,7 @@ export async function planPart(
   const { planned, changes, tasks, included, applications = [], starts = true } = whole;
   const isIncluded = (task: string, cluster: string | undefined) =>
     included.some(({ name, resource }) => name === task && resource.cluster === cluster);
-  await refuseLostData(planned, isIncluded);
+  const warnings = await refuseLostData(planned, isIncluded);
   const answers = whole.answers ?? (await askMasters(planned));
   const summary = summarize(planned, answers);
   const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
@@ -113,6 +113,7 @@ export async function planPart(
   return {
     ...part,
     plan: part.plan && withAllOutputs(part.plan, planned.plan),
+    warnings,
     access,
     exposure,
     pending: isNamed ? names : [plural(rest.length, "other resource")],

@@ -1,6 +1,12 @@
 /** The state records where services keep their data, which variables they have, and who reaches them. A partial deploy checks and records only its own. */
 import { RECORD_KEY, recordedServices, recordText } from "../../../lib/contracts/data-losses";
-import { allResourcesOf, metadataOf, type Template } from "../../../client/stacks/template";
+import {
+  type Block,
+  changeSteps,
+  allResourcesOf,
+  metadataOf,
+  type Template,
+} from "../../../client/stacks/template";
 import type { Change } from "../summary/changes";
 import { exposureIn } from "../summary/exposure";
 import type { Job } from "../summary/tasks";
@@ -24,13 +30,13 @@ export function withoutRefusals(whole: Template): Template | undefined {
  *
  * @param block that of any resource; it is changed if it is that record
  * @param names the tasks of its cluster that the deploy installs or removes
- * @param check the block of the resource that checks the record of that cluster
+ * @param manifest the block of the resource that gives the record to the masters
  */
 export function limitDataRecord(
   block: Record<string, unknown>,
   { before }: Change,
   names: readonly string[],
-  check: Record<string, unknown> = {},
+  manifest: Record<string, unknown> = {},
 ): void {
   const declared = recordedServices(block.input);
   if (declared.length === 0) return;
@@ -38,8 +44,9 @@ export function limitDataRecord(
     ...declared.filter(({ task }) => names.includes(task)),
     ...recordedServices(before?.input).filter(({ task }) => !names.includes(task)),
   ]);
-  block.input = { [RECORD_KEY]: text };
-  check.triggers_replace = { hash: sha256(text) };
+  block.input = { ...(block.input as Block), [RECORD_KEY]: text };
+  manifest.triggers_replace = { ...(manifest.triggers_replace as Block), hash: sha256(text) };
+  changeSteps(manifest, ["check-manifest", "keep-manifest"], () => ({ only: names }));
 }
 
 /** Keeps the entries of all other tasks in the record of exposure, so that a later plan still shows their changes. */

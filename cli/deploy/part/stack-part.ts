@@ -106,7 +106,7 @@ export function stackPart(
     const removed = leaving.flatMap(({ name, teardown }) =>
       teardown.cluster === change.cluster ? name : [],
     );
-    const check = changes.find((one) => one.cluster === change.cluster && one.metadata.checksData);
+    const check = changes.find((one) => one.cluster === change.cluster && one.metadata.keepsManifest);
     limitDataRecord(block, change, [...names, ...removed], blocks.get(check?.address ?? ""));
     if (hasPending && amendments) limitAmendments(block, change, amendments, names);
     if (hasPending && declaresAliases) limitAliases(block, included);

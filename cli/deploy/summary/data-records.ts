@@ -1,46 +1,31 @@
 /** The records of data in a plan, which `lib/mesos/workloads/image-volumes/data-record.ts` declares. */
 import {
-  knownServices,
   mountMoves,
   mountsOf,
   moveText,
   nameOf,
   overlaps,
   recordedServices,
-  type ServiceData,
 } from "../../../lib/contracts/data-losses";
-import { versionChanges, versionWarnings } from "../../../lib/contracts/database-versions";
 import { COMMAND } from "../../../client/terminal/print";
+import type { DataRecords } from "../../../client/cluster/data-guard";
+import { formerServices, type StoredRecord } from "../../migration/old-records";
 import type { Change } from "./changes";
 import type { Summary } from "./summary";
 
-/** The entries of the services and jobs on one cluster. */
-export interface DataRecords {
-  readonly cluster?: string;
-  readonly before: ServiceData[];
-  readonly after: readonly ServiceData[];
-  /** From `knownServices`. */
-  readonly known: readonly ServiceData[];
-}
-
-/** The records that exist after a plan. */
-export function dataRecordsOf(changes: readonly Change[]): DataRecords[] {
-  return changes.flatMap(({ cluster, ...record }) => {
+/** The records that exist after a plan, as far as the state knows them. */
+export function dataRecordsOf(changes: readonly Change[]): (DataRecords & { readonly cluster?: string })[] {
+  const stored = ({ address, planned: { change } }: Change): StoredRecord => ({
+    address,
+    input: change.before?.input,
+    trigger: change.before?.triggers_replace,
+  });
+  return changes.flatMap((record) => {
     const after = recordedServices(record.after?.input);
     if (after.length === 0) return [];
-    const memory = changes.find(
-      (one) => one.cluster === cluster && one.metadata.remembersData && one.planned.deposed === undefined,
-    );
-    const known = knownServices(record.before?.input, memory?.planned.change.before?.triggers_replace);
-    return { cluster, before: recordedServices(record.before?.input), after, known };
+    const earlier = formerServices(stored(record), changes.map(stored));
+    return { cluster: record.cluster, before: recordedServices(record.before?.input), after, earlier };
   });
-}
-
-/** A line for each database that gets another version on its data. */
-export function databaseWarnings(changes: readonly Change[]): string[] {
-  return dataRecordsOf(changes).flatMap(({ before, after, known }) =>
-    versionWarnings(versionChanges(before, after, known)),
-  );
 }
 
 /** The folders that a service gets at another path. */

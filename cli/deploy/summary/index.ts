@@ -8,7 +8,7 @@ import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
-import { abandonedFolders, databaseWarnings, movedFolders } from "./data-records";
+import { abandonedFolders, movedFolders } from "./data-records";
 import type { Answers } from "./declarations";
 import { exposureItems } from "./exposure";
 import { imageItems } from "./images";
@@ -32,7 +32,9 @@ const UNANSWERED = "so this plan misses what was changed outside this stack, suc
 
 /** A plan, with the parts of its summary that Terraform does not know. */
 export interface DeployPlan
-  extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "exposure" | "notes">> {
+  extends
+    PlannedStack,
+    Partial<Pick<Summary, "pulls" | "pending" | "access" | "exposure" | "notes" | "warnings">> {
   /** The digests that its services and jobs get. */
   readonly pins?: readonly Pin[];
   /** With `--from`: where the images come from, by the addresses of their resources. */
@@ -101,7 +103,7 @@ export function summarize(
     // The files of services whose changes are pending are meant to be out of date.
     warnings: [
       ...majorityWarnings(machines),
-      ...databaseWarnings(whole),
+      ...(deployPlan.warnings ?? []),
       ...(pending?.length ? [] : warnings),
       ...(origin?.warnings ?? []),
     ],

@@ -1,3 +1,5 @@
+import type { AskAll } from "../../../client/cluster/data-guard";
+import { resultsOf } from "../../../client/cluster/launcher/masters";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { isInScope } from "../../../client/cluster/environment-scope";
 import { mastersOf } from "../../../client/cluster/launcher";
@@ -25,6 +27,22 @@ export async function askCluster(output: ClusterOutput, folder: string): Promise
   } catch {
     return undefined;
   }
+}
+
+/** Asks the masters of the cluster in an output, if there is one. Those that fail give no result: a deploy that needs them fails by itself. */
+export function askAll(output: ClusterOutput | undefined, folder: string): AskAll {
+  return async (request, params) => {
+    try {
+      return output ? await resultsOn(await withKeyAgents(clusterOf(output, folder)))(request, params) : [];
+    } catch {
+      return [];
+    }
+  };
+}
+
+/** The same for a cluster that a command has found. */
+export function resultsOn(cluster: DeployedCluster): AskAll {
+  return async (request, params) => resultsOf(await mastersOf(cluster).each(request, params));
 }
 
 /** The services and jobs of a cluster; undefined unless at least half of its masters answer. */

@@ -117,3 +117,8 @@ function joined(errors: readonly LauncherError[], hasChanged = false): LauncherE
     : `no master could be queried: ${text}`;
   return new LauncherError(last.host, last.code, last.isMissed ? missed : text);
 }
+
+/** The results of the masters that have one. */
+export function resultsOf<Result>(answers: readonly Answer<Result>[]): Result[] {
+  return answers.flatMap((one) => (one.error === undefined ? [one.result] : []));
+}

@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StepInputs } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
-import { mayBeDestroy } from "./terraform-run";
+import { runKind } from "./terraform-run";
 
 /** Masters of one deploy leave at about the same time: how long each waits for the files of the others. */
 const WAIT_MS = 2_000;
@@ -18,7 +18,7 @@ export async function leaveMajority({
   masterCount,
 }: StepInputs["leave-majority"]): Promise<void> {
   const folder = folderOf(cluster);
-  if (mayBeDestroy()) return fs.rmSync(folder, { recursive: true, force: true });
+  if (runKind() === "destroy") return fs.rmSync(folder, { recursive: true, force: true });
   const stay = () => returnToMajority({ cluster, master });
   process.once("exit", stay);
   fs.mkdirSync(folder, { recursive: true });

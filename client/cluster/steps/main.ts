@@ -5,13 +5,13 @@ import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/step-format";
 import type { StepInputs, StepName } from "../../../lib/contracts/step-inputs";
 import { progress } from "../../terminal/print";
 import { checkHostKeys } from "./connect";
-import { checkData } from "./check-data";
 import { checkDownloads } from "./check-downloads";
 import { checkPrivateKey } from "./check-private-key";
 import { cleanHost } from "./clean-host";
 import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
 import { needsLaunchers, runWithLaunchers, type WITH_LAUNCHERS } from "./deploy";
-import { checkRelease, recordRelease } from "./deploy/release";
+import { checkManifest } from "./deploy/manifest";
+import { recordRelease } from "./deploy/release";
 import { releaseVolume } from "./deploy/release-volume";
 import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
@@ -35,12 +35,11 @@ const STEPS: {
   ) => Promise<void> | void;
 } = {
   "drain-agent": drainAgent,
-  "check-release": checkRelease,
+  "check-manifest": checkManifest,
   "record-release": recordRelease,
   "release-volume": releaseVolume,
   "remove-launcher": removeLauncher,
   "remove-task": removeTask,
-  "check-data": checkData,
   "check-downloads": checkDownloads,
   "check-private-key": checkPrivateKey,
   "generate-secret": generateSecret,

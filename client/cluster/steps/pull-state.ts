@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { StoredRecord } from "../../../cli/migration/old-records";
 import { parsed } from "../../../lib/contracts/attempt";
 import { textOf } from "../../ssh-keys/read-key";
 import { runningTerraform } from "./terraform-run";
@@ -14,7 +15,7 @@ interface State {
     readonly module?: string;
     readonly type: string;
     readonly name: string;
-    readonly instances: readonly { readonly deposed?: string; readonly attributes: Attributes }[];
+    readonly instances: readonly { readonly attributes: Attributes }[];
   }[];
 }
 
@@ -22,16 +23,20 @@ interface State {
 const TRIES = { local: 100, remote: 3 };
 
 /**
- * @returns a function that finds a `terraform_data` by its name
+ * @returns each `terraform_data`, also the old objects of unfinished replacements
  * @throws Error if Terraform cannot read the state
  */
-export async function pullState(): Promise<(name: string) => Attributes | undefined> {
+export async function pullState(): Promise<StoredRecord[]> {
   const { resources = [] } = await readState();
-  return (name) =>
-    resources
-      .find((one) => one.module === undefined && one.type === "terraform_data" && one.name === name)
-      // If the creation of a successor has failed, only the old object is left.
-      ?.instances.reduce((first, one) => (one.deposed === undefined ? one : first)).attributes;
+  return resources
+    .filter((one) => one.module === undefined && one.type === "terraform_data")
+    .flatMap(({ name, instances }) =>
+      instances.map(({ attributes }) => ({
+        address: `terraform_data.${name}`,
+        input: attributes.input?.value,
+        trigger: attributes.triggers_replace?.value,
+      })),
+    );
 }
 
 async function readState(): Promise<State> {

@@ -75,11 +75,6 @@ export const sharedInRun: Memo = <Value>(key: string, read: () => Value) =>
     return (known() ?? { value }).value;
   });
 
-/** Whether one of our commands applies the plan. */
-export function isOfCommand(): boolean {
-  return Boolean(process.env[BUILDS_VARIABLE]);
-}
-
 /** The program of this run. Our private copy is a script, which follows its interpreter in the arguments. */
 export function runningTerraform(): string {
   const pid = terraformPid();
@@ -93,9 +88,18 @@ export function runningTerraform(): string {
   return own ?? (process.env.TERRAFORM_BINARY_NAME || "terraform");
 }
 
-/** Whether Terraform may be creating nothing: by its arguments, or by the saved plan that it applies. In doubt, it is true. */
-export function mayBeDestroy(): boolean {
-  if (isOfCommand()) return process.env[BUILDS_VARIABLE] !== "true";
+/**
+ * Tells a destroy from a deploy, and a deploy by one of our commands from one by `cdktf` or Terraform alone. Nothing else does. In doubt,
+ * it is a destroy, which no guard may stop.
+ */
+export function runKind(): "destroy" | "command" | "plain" {
+  const builds = process.env[BUILDS_VARIABLE];
+  if (builds) return builds === "true" ? "command" : "destroy";
+  return ofProcess("kind", () => (mayCreateNothing() ? "destroy" : "plain"));
+}
+
+/** By Terraform's arguments, or by the saved plan that it applies. */
+function mayCreateNothing(): boolean {
   const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "" } = process.env;
   try {
     const words = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];

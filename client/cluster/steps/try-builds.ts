@@ -4,7 +4,7 @@ import { progress } from "../../terminal/print";
 import { Builder } from "./builder";
 import { withLaunchers } from "./deploy/connection";
 import { inBuildTurn, promotedImage } from "./deploy-image";
-import { mayBeDestroy, oncePerRun } from "./terraform-run";
+import { runKind, oncePerRun } from "./terraform-run";
 
 /**
  * Fails the removal of a service unless all new images of its stack can be built. Terraform removes resources without waiting for those
@@ -14,7 +14,7 @@ export async function tryBuilds({ service, ...input }: StepInputs["try-builds"])
   const hash = sha256(JSON.stringify(input)).slice(0, 16);
   const passes = async () => {
     try {
-      if (input.builds.length > 0 && !mayBeDestroy()) await buildNewImages(input);
+      if (input.builds.length > 0 && runKind() !== "destroy") await buildNewImages(input);
       return true;
     } catch (error) {
       progress((error as Error).message);
@@ -30,7 +30,7 @@ export async function tryBuilds({ service, ...input }: StepInputs["try-builds"])
 async function buildNewImages(input: Omit<StepInputs["try-builds"], "service">): Promise<void> {
   let known: string[] = [];
   await withLaunchers(input, async ({ launchers }) => {
-    known = (await launchers.each({ waits: false }, "known-images", {})).flatMap(({ result = [] }) => result);
+    known = (await launchers.results("known-images", {})).flat();
   });
   for (const build of input.builds) {
     if (promotedImage(build) !== undefined || known.some((image) => image.endsWith(`:${build.tag}`)))

@@ -33,6 +33,7 @@ import { holdSecrets } from "../commands/upload";
 import { handOver } from "../hand-over/command";
 import { declareAliases } from "../names/publisher";
 import { holdOperation } from "../operations/requests";
+import { MANIFEST_HANDLERS } from "../manifests/manifests";
 import { RELEASE_HANDLERS } from "../releases/requests";
 import { checkScale, scaleServices } from "../scaling/commands";
 import { nodeLargeFiles } from "../system/large-files";
@@ -43,6 +44,7 @@ import type { Handlers } from "./handler";
 export const HANDLERS: Handlers<Requests> = {
   // deploys
   ...UPDATE_HANDLERS,
+  ...MANIFEST_HANDLERS,
   ...imageStoreHandlers(nodeLargeFiles()),
   "check-agents": checkAgents,
   "declare-aliases": declareAliases,

@@ -5,6 +5,7 @@ import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
 import type { Context } from "../commands/command";
 import { type Job, jobNames, readJob } from "../jobs/job-files";
+import { manifestsHandOver } from "../manifests/manifests";
 import { readServices } from "../model/declared";
 import { readHistory } from "../releases/history-file";
 import { rulesHandOver } from "../traffic/rules-file";
@@ -24,6 +25,7 @@ export const handOver: Handler<"hand-over"> = {
       ...jobsOf(context).map((job) => jobHandOver(context, job)),
       ...historyHandOver(context),
       ...rulesHandOver(context),
+      ...manifestsHandOver(context),
     ];
   },
 };

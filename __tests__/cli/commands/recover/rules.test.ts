@@ -296,7 +296,7 @@ test.each(["no-answer", "unknown", "no-data"])("status names recover for a volum
 
 test("each step of a destroy knows the hosts that are gone", () => {
   const accesses = allStepsOf(program([A], [A], { gone: [B] }).template).flatMap(({ input }) =>
-    "access" in input && "stored" in input.access ? [input.access] : [],
+    "access" in input && input.access && "stored" in input.access ? [input.access] : [],
   );
 
   expect(accesses.length).toBeGreaterThan(1);

@@ -11,13 +11,14 @@ import { checkBackup } from "./check-backup";
 import { withLaunchers } from "./connection";
 import { type Launchers, Reported } from "./launchers";
 import { installationOf } from "./local-upload";
+import { keepManifest } from "./manifest";
 import { requireNewerCommit, signatureOf } from "./release";
 import { endUpdate, installJob, runJob, startService } from "./tasks";
 import type { Uploads } from "./update";
 
 type Inputs = Omit<
   DeployStepInputs,
-  "remove-task" | "remove-launcher" | "drain-agent" | "release-volume" | "check-release" | "record-release"
+  "remove-task" | "remove-launcher" | "drain-agent" | "release-volume" | "check-manifest" | "record-release"
 >;
 
 /** The steps of a deploy, given their launchers. Simulations call these too. */
@@ -30,6 +31,7 @@ export const WITH_LAUNCHERS: {
     launchers.report({ text: refusal, failure: { hasOldAgents: true } });
     throw new Reported();
   },
+  "keep-manifest": keepManifest,
   "declare-aliases": (launchers, { aliases }) => launchers.all("declare-aliases", { aliases }),
   async "drop-former-links"(launchers, { owner }) {
     await launchers.all("end-outgoing", { owner });
@@ -40,7 +42,7 @@ export const WITH_LAUNCHERS: {
     if (piece?.text !== "") await launchers.all("hold-secrets", { name, owner, secrets, piece });
   },
   async "start-service"(launchers, input) {
-    await requireNewerCommit(launchers, input);
+    await requireNewerCommit(launchers.results, input);
     const { limitSec, givesUp, application } = input;
     const update = { application, uploads: uploadsOf(input), by: signatureOf(input) };
     return startService(launchers, { ...installationOf(input), limitSec, givesUp, ...update });
@@ -57,7 +59,7 @@ export const WITH_LAUNCHERS: {
 };
 
 async function install(launchers: Launchers, input: JobInstallation): Promise<void> {
-  await requireNewerCommit(launchers, input);
+  await requireNewerCommit(launchers.results, input);
   await installJob(launchers, {
     ...installationOf(input),
     generation: Number(input.generation),

@@ -1,7 +1,8 @@
 import type { RequestName, ResultOf } from "../../../../lib/contracts/requests";
 import type { LogTopic } from "../../../../lib/contracts/requests/messages";
 import type { StepEvent } from "../../../../lib/contracts/step-events";
-import type { Answer, Call, Masters } from "../../launcher/masters";
+import type { AskAll } from "../../data-guard";
+import { type Answer, type Call, type Masters, resultsOf } from "../../launcher/masters";
 import { LauncherError } from "../../launcher/session";
 
 /** How often masters that went away are asked, and the pause in between: long enough for a reboot. */
@@ -72,6 +73,10 @@ export class Launchers {
       this.hosts.map((host) => this.insist([host], waits ? this.rounds() : () => undefined, call)),
     );
   }
+
+  /** The results of the masters that answer at once. */
+  public readonly results: AskAll = async (request, params) =>
+    resultsOf(await this.each({ waits: false }, request, params));
 
   /** Asks the leader, and the others in turn if that goes away. @throws LauncherError */
   public any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {

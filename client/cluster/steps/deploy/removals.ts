@@ -7,7 +7,7 @@ import { shellWord } from "../../../../lib/contracts/shell-word";
 import { LauncherError } from "../../launcher/session";
 import { type Machine, type Outcome, wasReplaced } from "../../ssh/machine";
 import { report } from "../report";
-import { mayBeDestroy } from "../terraform-run";
+import { runKind } from "../terraform-run";
 import { type Connection, withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
 import { requireNewerCommit, signatureOf } from "./release";
@@ -15,9 +15,9 @@ import { requireNewerCommit, signatureOf } from "./release";
 export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void> {
   const { root, name, owner } = input;
   const successor = successorOf(name, input.elsewhere);
-  const declared = input.declared?.length && !mayBeDestroy() ? input.declared : undefined;
+  const declared = input.declared?.length && runKind() !== "destroy" ? input.declared : undefined;
   return withLaunchers(input, async (connection) => {
-    await requireNewerCommit(connection.launchers, input);
+    await requireNewerCommit(connection.launchers.results, input);
     await onMasters(connection, {
       what: `stopping ${name}`,
       // A follower that came first would wait for a task that the leader starts again.

@@ -1,7 +1,7 @@
 import { relative, resolve } from "node:path";
 import { Lazy, type TerraformElement, TerraformResource, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
-import type { OfRelease } from "../../../contracts/deploy-steps";
+import type { OfRecord, OfRelease } from "../../../contracts/deploy-steps";
 import { sha256 } from "../../../contracts/hash";
 import { managedElements } from "../../../private/references";
 import { fromStackFolder, realPath } from "../../../private/stack-paths";
@@ -13,17 +13,17 @@ import { onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { localStep, stepAccess } from "../../ssh/step";
 import type { LauncherAccess } from "./launcher-access";
 
-/** The id of the resource that must be destroyed even earlier, so that its refusal leaves the state as it was. */
-export const DATA_GATE = "DataGate";
-
 const gates = new WeakSet<TerraformElement>();
 
 /**
  * Knows the folders of a stack's tasks, whose commits the steps record. With the first task it creates the resource `Release`, which
- * depends on the whole stack and is replaced with any change. So its destroy comes first and refuses an older commit, and its
+ * depends on the whole stack and is replaced with any change. So its destroy comes first and runs the guards, and its
  * creation comes last and records the deploy. No commit is part of the stack.
  */
 export class Release {
+  /** The record of data, if the stack has one. */
+  public record?: OfRecord["record"];
+
   private readonly folders = new Map<string, string>();
   private resource?: TerraformData;
 
@@ -55,8 +55,7 @@ export class Release {
     const { launcher } = this;
     const { hosts, ssh, root } = launcher;
     const stack = TerraformStack.of(launcher);
-    const others = () =>
-      managedElements(stack).filter(([, one]) => !gates.has(one) && one.node.id !== DATA_GATE);
+    const others = () => managedElements(stack).filter(([, one]) => !gates.has(one));
     const addresses = () => others().map(([address]) => address);
     const access = storedAccess(launcher, ssh);
     const resource = onDestroy(launcher, "Release", {
@@ -77,7 +76,12 @@ export class Release {
         })),
       ],
       steps: [
-        localStep(launcher, "check-release", () => ({ access, root: stored("root"), ...this.inputFor() })),
+        localStep(launcher, "check-manifest", () => ({
+          access,
+          root: stored("root"),
+          ...this.inputFor(),
+          record: this.record,
+        })),
       ],
     });
     gates.add(resource);

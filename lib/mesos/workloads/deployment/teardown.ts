@@ -9,6 +9,7 @@ import {
 import { Construct, type IConstruct } from "constructs";
 import { readJson } from "../../../contracts/text-file";
 import type { OfRelease, OnMasters } from "../../../contracts/deploy-steps";
+import { asWord } from "../../../contracts/manifest-format";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { ImageBuild } from "../../../contracts/image-build";
 import type { TerraformData } from "../../../private/terraform-data";
@@ -62,8 +63,8 @@ export class Teardown extends Construct {
   /** Those of them that are jobs. */
   public readonly jobs = new Set<string>();
   private readonly reach: readonly ITerraformDependable[];
-  private readonly stack = asWord(TerraformStack.of(this).node.id);
   private readonly project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
+  private readonly stack = asWord(TerraformStack.of(this).node.id);
   private readonly masters: OnMasters;
   private launcher?: TerraformData;
 
@@ -159,11 +160,6 @@ export class Teardown extends Construct {
     const { hosts, ssh, launcherRoot: root, forget } = this.props;
     return onDestroy(this, id, { hosts, ssh, root, forget, ...more, steps: [step], dependsOn: this.reach });
   }
-}
-
-/** A text as a word that needs no quotes. */
-function asWord(text: string): string {
-  return text.replace(/[^\w.-]/g, "_");
 }
 
 /** Clusters elsewhere may have the same name, and behind another bastion even the same addresses. A token refers to one machine. */

@@ -1,23 +1,16 @@
 import { posix } from "node:path";
-import { dependable, Lazy, TerraformStack } from "cdktf";
-import {
-  type DataMount,
-  memoryFile,
-  RECORD_KEY,
-  recordText,
-  type ServiceData,
-} from "../../../contracts/data-losses";
+import { Lazy } from "cdktf";
+import { type DataMount, RECORD_KEY, recordText, type ServiceData } from "../../../contracts/data-losses";
+import type { OfRecord } from "../../../contracts/deploy-steps";
 import { sha256 } from "../../../contracts/hash";
-import { managedElements } from "../../../private/references";
-import { pathRecordOf } from "../../../private/rename-guard";
 import { childOf } from "../../../private/shared-children";
 import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
 import { atDestroy } from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
 import type { Launcher } from "../deployment/launcher";
+import { onMasters } from "../deployment/launcher-access";
 import { waitFor } from "../deployment/preparations";
-import { DATA_GATE } from "../deployment/release";
 import type { TaskVolume } from "../task-properties/task-volume";
 import type { IVolume } from "../volumes/volume";
 import { Volumes } from "../volumes/volumes";
@@ -27,8 +20,8 @@ const ID = "ComposeData";
 /**
  * Records where the tasks and Compose services of a cluster keep their data. One resource has them all, so that it sees a renamed one.
  *
- * A condition cannot read the old value of an attribute that it lets change. So our commands compare the two in their plan, and in a
- * plain apply the step `check-data` does. docs/decisions/0033-guards-live-in-the-stack.md explains the three resources beside this one.
+ * It is the state's copy of the stack's manifest, which the resource `Manifest` checks and gives to the masters first. See
+ * docs/decisions/0033-guards-live-in-the-stack.md.
  */
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
@@ -39,74 +32,47 @@ export class DataRecord extends TerraformData {
     return record;
   }
 
-  private readonly check: TerraformData;
-  private readonly memory: TerraformData;
   private readonly removals = new Set<TerraformData>();
+  private readonly ofSteps: OfRecord & { readonly stack: string };
 
   private constructor(
     launcher: Launcher,
     /** By the names of their tasks. */
     public readonly services = new Map<string, ServiceData>(),
   ) {
-    super(launcher, ID, {
-      input: { [RECORD_KEY]: Lazy.stringValue({ produce: () => recordText(services.values()) }) },
+    super(launcher, ID, {});
+    const text = () => recordText(services.values());
+    const record = { name: this.friendlyUniqueId, hash: Lazy.stringValue({ produce: () => sha256(text()) }) };
+    this.ofSteps = { stack: launcher.owner.stack, record };
+    const manifest = new TerraformData(launcher, "Manifest", {
+      triggersReplace: {
+        hash: record.hash,
+        masters: launcher.hosts.flatMap(({ instanceId }) => instanceId ?? []),
+      },
       dependsOn: launcher.files.upload(),
+      provisioners: [
+        localStep(this, "check-manifest", { ...onMasters(launcher), ...this.ofSteps, isCreation: true }),
+        localStep(this, "keep-manifest", { ...onMasters(launcher), record, owner: launcher.owner }),
+      ],
     });
-    // A deploy that reaches no master, or that an agent refuses, changes no service. The next one must make the same comparison.
+    withMetadata(manifest, () => ({ isGuard: true, keepsManifest: true }));
+    // `of` makes this an update in an older state. Terraform drops that state's memory only afterwards, so the masters have it by then.
+    this.addOverride("input", { [RECORD_KEY]: Lazy.stringValue({ produce: text }), of: "manifest" });
+    waitFor(this, manifest);
+    // A deploy that an agent refuses changes no service. The next one must make the same comparison.
     launcher.agentCheck.hold(this);
-    this.check = new TerraformData(launcher, "DataCheck", {
-      triggersReplace: { hash: this.hash },
-      // A local state is empty until some resource exists, and the step cannot tell that from one that is being written.
-      dependsOn: [pathRecordOf(launcher)],
-      lifecycle: { createBeforeDestroy: true },
-    });
-    withMetadata(this.check, () => ({ isGuard: true, checksData: true }));
-    this.memory = this.createMemory(launcher);
-    this.check.provisioners = [this.step("${self.id}")];
-    waitFor(this, this.memory);
-    launcher.agentCheck.follow(this.check);
-    this.createGate(launcher);
+    launcher.agentCheck.follow(manifest);
+    launcher.release.record = record;
   }
 
-  private get hash(): string {
-    return Lazy.stringValue({ produce: () => sha256(recordText(this.services.values())) });
-  }
-
-  /** It keeps the entries of removed services. Terraform reads the file only once the check has written it, because its name is unknown before. */
-  private createMemory(launcher: Launcher): TerraformData {
-    const check = `${dependable(this.check)}.id`;
-    const text = `\${sensitive(try(file(format("${memoryFile(this.friendlyUniqueId, "%s")}", ${check})), ""))}`;
-    const memory = new TerraformData(launcher, "DataMemory", {
-      triggersReplace: { check: `\${${check}}`, [RECORD_KEY]: text },
-      lifecycle: { createBeforeDestroy: true, ignoreChanges: [`triggers_replace.${RECORD_KEY}`] },
-    });
-    return withMetadata(memory, () => ({ isGuard: true, remembersData: true }));
-  }
-
-  /** It depends on the whole stack, so Terraform destroys it before it changes anything else. */
-  private createGate(launcher: Launcher): void {
-    const gate = new TerraformData(launcher, DATA_GATE, {
-      triggersReplace: { check: this.check.getStringAttribute("id") },
-      provisioners: [atDestroy(this.step())],
-    });
-    const others = () =>
-      managedElements(TerraformStack.of(this)).flatMap(([address, one]) =>
-        one.node.id === DATA_GATE ? [] : address,
-      );
-    gate.addOverride("depends_on", Lazy.anyValue({ produce: others }));
-    withMetadata(gate, () => ({ isGuard: true }));
-  }
-
-  /** A deploy that fails leaves no gate, and Terraform removes things without waiting for the check. */
+  /** A deploy that fails leaves no `Release`, and Terraform removes things without waiting for the check. */
   private checkBefore(removal: TerraformData | undefined): void {
     if (removal === undefined || this.removals.has(removal)) return;
     this.removals.add(removal);
-    removal.provisioners &&= [atDestroy(this.step()), ...removal.provisioners];
-  }
-
-  private step(id?: string) {
-    const [record, memory] = [this.friendlyUniqueId, this.memory.friendlyUniqueId];
-    return localStep(this, "check-data", { record, memory, hash: this.hash, id });
+    removal.provisioners &&= [
+      atDestroy(localStep(this, "check-manifest", this.ofSteps)),
+      ...removal.provisioners,
+    ];
   }
 }
 

@@ -2,6 +2,7 @@ import { NODE_ENV_PATH, NODE_JS_CHECKSUM, NODE_JS_FOLDER } from "../../../../lib
 import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
+import { dropManifests } from "../../manifests/manifests";
 import { readServices } from "../../model/declared";
 import { uninstallRoutes } from "../../routes/service-routes";
 import { unlinkAssets } from "../assets";
@@ -18,6 +19,7 @@ import { installLock, removeUnits } from "./units";
 export const uninstallLauncher: Handler<"uninstall-launcher"> = {
   async run(context, { owner, declared }) {
     await stopOwn(context, owner, declared);
+    dropManifests(context, owner, declared);
     const others = [...new Set([...readServices(context).keys(), ...jobNames(context)])].sort();
     if (others.length === 0) return remove(context);
     context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);

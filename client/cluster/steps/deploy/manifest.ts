@@ -1,0 +1,108 @@
+/** The guards of an apply, and the manifest that the masters get once those have passed. */
+import * as fs from "node:fs";
+import { formerServices } from "../../../../cli/migration/old-records";
+import {
+  getsOtherVolume,
+  isMovable,
+  mountMoves,
+  moveText,
+  nameOf,
+  RECORD_KEY,
+  recordedServices,
+  type ServiceData,
+} from "../../../../lib/contracts/data-losses";
+import type { DeployStepInputs, OfRecord } from "../../../../lib/contracts/deploy-steps";
+import { sha256 } from "../../../../lib/contracts/hash";
+import {
+  type AskAll,
+  type DataRecords,
+  judgeData,
+  nextManifest,
+  requireKeptData,
+  withManifests,
+} from "../../data-guard";
+import { declaredOf } from "../machines";
+import { noteRefusal } from "../mark-copy";
+import { pullState } from "../pull-state";
+import { report } from "../report";
+import { oncePerRun, runKind } from "../terraform-run";
+import { type Connection, withLaunchers } from "./connection";
+import type { Launchers } from "./launchers";
+import { requireNewerCommit } from "./release";
+
+type Check = DeployStepInputs["check-manifest"];
+
+/** Our commands have checked their plan, so only the step before the tasks looks again: the masters may not have answered them. */
+export async function checkManifest(input: Check): Promise<void> {
+  const { access, root, isCreation } = input;
+  if (!isCreation && runKind() !== "plain") return;
+  if (access === undefined || root === undefined)
+    return void (await oncePerRun(`data-${input.record?.name}`, () => check(input).then(() => true)));
+  let checked: Promise<void> | undefined;
+  const work = ({ launchers }: Connection) => (checked = check(input, launchers.results));
+  try {
+    await withLaunchers({ access, root }, work, { isPassive: !isCreation }).catch((error: unknown) => {
+      if (isCreation) throw error;
+      // The steps that follow explain a login that fails.
+      return checked ?? check(input);
+    });
+  } catch (error) {
+    noteRefusal(declaredOf(access));
+    throw error;
+  }
+}
+
+async function check(
+  { stack, sources, record, only, isCreation }: Check,
+  ask: AskAll = async () => [],
+): Promise<void> {
+  const warn = (text: string): void => report({ text: `WARNING: ${text}` });
+  if (sources !== undefined) (await requireNewerCommit(ask, { stack, sources })).forEach(warn);
+  if (record === undefined) return;
+  const [stored, isChecked] = [await storedRecords(record), runKind() === "command"];
+  const recorded = new Set(stored.before.map(({ task }) => task));
+  const isDeployed = (task: string) => (only?.includes(task) ?? true) && !(isChecked && recorded.has(task));
+  if (!stored.after.some(({ task }) => isDeployed(task))) return;
+  const records = await withManifests(stored, stack, ask, isDeployed);
+  const { losses, versions } = judgeData(records, isDeployed);
+  // `move-data` applies a plan with these losses once it has copied the data.
+  const left = losses.filter((loss) => !isChecked || !(isMovable(loss) || getsOtherVolume(loss)));
+  const warnings = requireKeptData(left, versions);
+  if (isChecked || !isCreation) return;
+  const moves = mountMoves(records.before, records.after).map(
+    (move) => `${nameOf(move.is)} ${moveText(move)}`,
+  );
+  [...warnings, ...moves].forEach(warn);
+}
+
+/** @param read gives the records in the state */
+export async function keepManifest(
+  launchers: Launchers,
+  { owner, record, only }: DeployStepInputs["keep-manifest"],
+  read = storedRecords,
+): Promise<void> {
+  const manifests = (await launchers.all("manifests", {})).flat();
+  const { earlier, before, after } = await read(record);
+  const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
+  await launchers.all("keep-manifest", { manifest: nextManifest(manifests, owner, entries) });
+}
+
+async function storedRecords(record: OfRecord["record"]): Promise<DataRecords> {
+  const all = await pullState();
+  const address = `terraform_data.${record.name}`;
+  const own = all.find((one) => one.address === address) ?? { address };
+  return {
+    before: recordedServices(own.input),
+    after: declaredServices(record),
+    earlier: formerServices(own, all),
+  };
+}
+
+function declaredServices({ name, hash }: OfRecord["record"]): ServiceData[] {
+  const { resource } = JSON.parse(fs.readFileSync("cdk.tf.json", "utf8")) as {
+    resource?: { terraform_data?: Record<string, { input?: Record<string, string> } | undefined> };
+  };
+  const input = resource?.terraform_data?.[name]?.input;
+  if (sha256(input?.[RECORD_KEY] ?? "") === hash) return recordedServices(input);
+  throw new Error("another synth has changed the stack since this plan was made; plan again, and apply that");
+}
