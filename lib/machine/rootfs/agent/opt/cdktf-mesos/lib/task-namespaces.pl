@@ -33,13 +33,13 @@ sub mount_proc {
   call('mount', -d $_ ? ('tmpfs', $_, 'tmpfs', $READ_ONLY) : ('/dev/null', $_, 0, $BIND)) for grep { -e } map { "$proc/$_" } @HIDDEN;
 }
 
-# Returns the id of task-init once that has given up its rights.
+# Returns the id of task-init once that has given up its rights, and has closed its end of the pipe.
 sub start_init {
   my ($stdout, $stderr, %how) = @_;
   pipe(my $answer, my $ready) or fail("starting the task: no pipe: $!");
   if (my $init = new_process()) {
     close $ready;
-    sysread($answer, my $byte, 1) or fail('starting the task: its process 1 has failed');
+    readline $answer or fail('starting the task: its process 1 has failed');
     return $init;
   }
   mount_proc($how{root});
