@@ -117,9 +117,9 @@ describeAsRoot("the HEALTHCHECK of an image", () => {
   const resultOf = ({ sandbox }: { sandbox: string }) => fs.readFileSync(`${sandbox}/image-health`, "utf8");
   const SCRIPT = "trap 'exit 7' TERM; echo ready; while :; do sleep 100 & wait; done";
   const WATCH = { healthCheck: "watch" } as const;
-  const checking = (check: string) => ({
+  const checking = (check: string, timeoutSec = 2) => ({
     [IMAGE_VARIABLE]: JSON.stringify({
-      Healthcheck: { Test: ["CMD-SHELL", check], Interval: 1e9, Timeout: 2e9 },
+      Healthcheck: { Test: ["CMD-SHELL", check], Interval: 1e9, Timeout: timeoutSec * 1e9 },
     }),
   });
 
@@ -133,6 +133,17 @@ describeAsRoot("the HEALTHCHECK of an image", () => {
     process.kill(task.executor(), "SIGTERM");
 
     expect(await task.ended).toEqual([7, null]);
+  });
+
+  it("does not write the same result again, which would empty the file for a moment", async () => {
+    const task = start(SCRIPT, WATCH, checking("echo >>/mnt/mesos/sandbox/checks", 60));
+    const statOf = (name: string) => fs.statSync(join(task.sandbox, name));
+    await task.prints("ready");
+    await eventually(() => resultOf(task) === "passed\n", 60_000);
+    const [{ size }, { mtimeMs }] = [statOf("checks"), statOf("image-health")];
+
+    expect(await eventually(() => statOf("checks").size >= size + 2, 60_000)).toBe(true);
+    expect([resultOf(task), statOf("image-health").mtimeMs]).toEqual(["passed\n", mtimeMs]);
   });
 
   it("fails at its time limit, and writes through no link of the task", async () => {
