@@ -26,7 +26,10 @@ export const ECHO = {
   chat: method("Chat", true, true),
 };
 
-/** A real gRPC client of `ECHO`. Unlike the default, it repeats no call. */
+/**
+ * A real gRPC client of `ECHO`. It has no retry policy, so it only resends a call that no server has processed, as gRPC does by default.
+ * A reload needs that: when HAProxy's GOAWAY arrives, the client itself refuses the calls that it has queued but not yet sent.
+ */
 export class EchoClient {
   private constructor(
     private readonly client: grpc.Client,
@@ -51,7 +54,6 @@ export class EchoClient {
       {
         "grpc.default_authority": host,
         "grpc.ssl_target_name_override": host,
-        "grpc.enable_retries": 0,
         "grpc.enable_http_proxy": 0,
       },
     );
