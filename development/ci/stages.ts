@@ -13,8 +13,9 @@ const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | g
 /** Its fixed seeds cover each kind of operation, which a single new one would not. */
 const KILLS = "cli/commands/backups/kills.search.ts";
 
-/** Tests without a cluster that take too long for the gate. */
+/** Tests without a cluster that take too long for the gate, or whose subject rarely changes. */
 const THOROUGH = [
+  "rootfs/back-up-volume.program.ts",
   "agent/feed/histories.program.ts",
   "hostile/many-inputs.program.ts",
   "hostile/tokens.program.ts",
@@ -41,6 +42,30 @@ const THOROUGH = [
   "cli/deploy/signals.program.ts",
   "cli/inspect/draw/many-agents.program.ts",
   "cli/inspect/reach/contract.program.ts",
+  "agent/copy/copy.program.ts",
+  "agent/uploads/upload.program.ts",
+  "app/network-settings.program.ts",
+  "cli/commands/compose.program.ts",
+  "cli/commands/restore.program.ts",
+  "cli/deploy/applications.program.ts",
+  "cli/deploy/no-start.program.ts",
+  "cli/deploy/records.program.ts",
+  "cli/deploy/remote-backend.program.ts",
+  "cli/migration/plan.program.ts",
+  "cli/new-project/in-repository.program.ts",
+  "client/cluster/steps/check-downloads.program.ts",
+  "client/cluster/steps/check-private-key.program.ts",
+  "compose/database-versions.program.ts",
+  "exposure/real-router.program.ts",
+  "launcher/install/old-checkout.program.ts",
+  "rootfs/check-firewall.program.ts",
+  "rootfs/cluster-status.program.ts",
+  "rootfs/folder-images.program.ts",
+  "rootfs/follow-lock.program.ts",
+  "rootfs/pull-image.program.ts",
+  "terraform/exposure.program.ts",
+  "terraform/host-roles.program.ts",
+  "terraform/renamed-cluster.program.ts",
 ];
 
 /** One cluster on AWS and one of hosts keep Debian's jq, which is slow to start. */
