@@ -23,7 +23,7 @@ export interface Connection {
 export async function withLaunchers(
   { access, root }: OnMasters,
   work: (connection: Connection) => Promise<unknown>,
-  { isPassive = false } = {},
+  { isPassive = false, failsIfRefused = false } = {},
 ): Promise<void> {
   const isDeploy = !("stored" in access) && !isPassive;
   const machines = await connect(access, { checksHostKeys: isDeploy, isPassive });
@@ -35,7 +35,13 @@ export async function withLaunchers(
     // The first try also gets the lines that were written before it began.
     const input = () => (tries++ === 0 ? stream : (stream = new PassThrough()));
     // A deploy has pauses of its own.
-    const options = { input, onLine: to.line, isQuiet: true, failsIfRefused: isDeploy, signal: end.signal };
+    const options = {
+      input,
+      onLine: to.line,
+      isQuiet: true,
+      failsIfRefused: isDeploy || failsIfRefused,
+      signal: end.signal,
+    };
     end.signal.addEventListener("abort", () => stream.end());
     const run = machine.run(apiCommand(shellWord(root), { isLight: true }), options).then(
       (outcome) => {

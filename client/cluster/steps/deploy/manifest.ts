@@ -41,11 +41,13 @@ export async function checkManifest(input: Check): Promise<void> {
   let checked: Promise<void> | undefined;
   const work = ({ launchers }: Connection) => (checked = check(input, launchers.results));
   try {
-    await withLaunchers({ access, root }, work, { isPassive: !isCreation }).catch((error: unknown) => {
-      if (isCreation) throw error;
-      // The steps that follow explain a login that fails.
-      return checked ?? check(input);
-    });
+    await withLaunchers({ access, root }, work, { isPassive: !isCreation, failsIfRefused: true }).catch(
+      (error: unknown) => {
+        if (isCreation) throw error;
+        // The steps that follow explain a login that fails.
+        return checked ?? check(input);
+      },
+    );
   } catch (error) {
     noteRefusal(declaredOf(access));
     throw error;
@@ -53,12 +55,12 @@ export async function checkManifest(input: Check): Promise<void> {
 }
 
 async function check(
-  { stack, sources, record, only, isCreation }: Check,
+  { stack, sources, record, deployedHash, only, isCreation }: Check,
   ask: AskAll = async () => [],
 ): Promise<void> {
   const warn = (text: string): void => report({ text: `WARNING: ${text}` });
   if (sources !== undefined) (await requireNewerCommit(ask, { stack, sources })).forEach(warn);
-  if (record === undefined) return;
+  if (record === undefined || record.hash === deployedHash) return;
   const [stored, isChecked] = [await storedRecords(record), runKind() === "command"];
   const recorded = new Set(stored.before.map(({ task }) => task));
   const isDeployed = (task: string) => (only?.includes(task) ?? true) && !(isChecked && recorded.has(task));

@@ -63,6 +63,7 @@ export class Release {
       ssh,
       root,
       forget: this.forget(),
+      own: { record: Lazy.stringValue({ produce: () => this.record?.hash ?? "" }) },
       // `replace_triggered_by` misses resources that come or go.
       triggersReplace: {
         resources: Lazy.stringValue({ produce: () => sha256(addresses().join()).slice(0, 16) }),
@@ -81,6 +82,7 @@ export class Release {
           root: stored("root"),
           ...this.inputFor(),
           record: this.record,
+          deployedHash: '${try(self.output.record, "")}',
         })),
       ],
     });
