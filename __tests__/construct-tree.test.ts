@@ -235,6 +235,7 @@ describe("the construct tree", () => {
                   └── Output (ClusterOutput)
                       ├── Output (RawBlock)
                       └── Unlisted (RawBlock)
+              ├── State-Copy (StateCopy)
               └── Kept-Region (Construct)
                   ├── Provider (DataAwsRegion)
                   └── Record (TerraformData)

@@ -35,7 +35,7 @@ describeTerraform("a secret of change-passwords", () => {
   beforeAll(() => {
     folder = fs.mkdtempSync(join(tmpdir(), "changed-secret-"));
     const stack = new TerraformStack(Testing.app(), "demo");
-    const changed = changedSecret(new TerraformData(stack, "Record", {}), "demo");
+    const changed = changedSecret(new TerraformData(stack, "Record", {}), "demo", () => '""');
     const environment = { SECRET: clusterSecret({ clusterName: "demo", keyText: "key", changed }) };
     new TerraformData(stack, "Join", {
       provisioners: [{ type: "local-exec", command: 'printf %s "$SECRET" >sent', environment }],

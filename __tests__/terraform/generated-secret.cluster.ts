@@ -43,7 +43,7 @@ describeTerraform("the secret of a cluster", () => {
       const oldest = new TerraformData(scope, "Reachable", { dependsOn: [check] });
       const secret = clusterSecret({
         ...source,
-        changed: changedSecret(record, "demo"),
+        changed: changedSecret(record, "demo", () => '""'),
         generated: generatedSecret(record, check, source, oldest),
       });
       // as for a group that AWS scales; a destroy evaluates it too

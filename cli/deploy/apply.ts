@@ -48,7 +48,7 @@ export async function confirm(
 }
 
 /**
- * Applies the plan that was shown, and shows the progress. On own hosts, the masters then get the new state.
+ * Applies the plan that was shown, and shows the progress. The masters then get a copy of a local state.
  *
  * @param onLine called with each line of Terraform's output
  */

@@ -56,7 +56,7 @@ export function deployedProject(): DeployedProject {
   return { folder, stack: stackOf(folder), cluster };
 }
 
-/** The same after a synth, for a command that acts on what the program declares. On own hosts, its `cluster` takes the lock until the exit. */
+/** The same after a synth, for a command that acts on what the program declares. If the masters keep copies, its `cluster` takes the lock until the exit. */
 export function synthesizedProject(
   options: SynthOptions & VariableOptions & { readonly dryRun?: boolean },
 ): DeployedProject {

@@ -13,4 +13,9 @@ export interface StateCopySettings {
   readonly clusters: readonly string[];
   /** If the synth does not know them, each step asks the machines to which it is about to log in. */
   readonly masters?: readonly MachineAccess[];
+  /** If so, the steps mark the masters only once a command has uploaded a copy from this folder. */
+  readonly isOnAws?: boolean;
 }
+
+/** The variable with the address of a master on AWS, from which a folder without the current state fetches it. */
+export const MASTER_VARIABLE = "CDKTF_MESOS_MASTER";

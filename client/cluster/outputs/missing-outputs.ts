@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { MASTER_VARIABLE } from "../../../lib/contracts/state-copy-format";
 import { BACKEND_RECORD, dataFolder, selectedWorkspace } from "../../stacks/data-folder";
 import { hasStack, projectEnvironments, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
@@ -56,13 +57,18 @@ function fixFor(
       ? 'the "app" of cdktf.json must declare a stack, and --skip-synth must not be set'
       : "go to the project's folder, which has a cdktf.json";
   }
+  const copies = Object.values(
+    (configuration["//"]?.mesos_copies ?? {}) as Record<string, { isOnAws?: boolean }>,
+  );
+  const fetch = copies.some(({ isOnAws }) => isOnAws)
+    ? `. If that folder is lost, do not deploy, but fetch the state from a master: ${MASTER_VARIABLE}=ADDRESS npx cdktf-mesos status`
+    : "";
   // Without the state, a deploy to a new host of your own would start the site empty.
-  const deploy =
-    configuration["//"]?.mesos_copies === undefined
-      ? "deploy it"
-      : "deploy it if it is new. If you have lost its server, do not deploy, but run: npx cdktf-mesos recover";
+  const deploy = copies.every(({ isOnAws }) => isOnAws)
+    ? "deploy it"
+    : "deploy it if it is new. If you have lost its server, do not deploy, but run: npx cdktf-mesos recover";
   if (lacksLocalState(stackFolder(project, stack), configuration))
-    return `if it was deployed from another folder, go to that one, because its state is there; otherwise ${deploy}`;
+    return `if it was deployed from another folder, go to that one, because its state is there; otherwise ${deploy}${fetch}`;
   if (status === 0) return deploy;
   if (/credential|ExpiredToken|AccessDenied/i.test(printed))
     return "set credentials that can read the state, for example with AWS_PROFILE";

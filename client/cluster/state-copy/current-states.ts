@@ -1,4 +1,5 @@
 /** The ways in which commands get the current states. */
+import { MASTER_VARIABLE } from "../../../lib/contracts/state-copy-format";
 import type { SynthOptions } from "../../stacks/current-stacks";
 import { synthesize } from "../../stacks/synthesize";
 import { progress, warn } from "../../terminal/print";
@@ -22,7 +23,7 @@ export async function openCopies(
 /** For a command that only needs the machines. It asks the masters only if this folder lacks the state, or owes them an upload. */
 export async function provideState(stack: string, options: LoginOptions): Promise<void> {
   const copies = new StateCopies(process.cwd(), [stack], options);
-  if (!copies.isPending && !copies.lacksState(stack)) return;
+  if (!copies.isPending && !copies.lacksState(stack) && !process.env[MASTER_VARIABLE]) return;
   await openCopies(copies, "read", {}).catch((error: unknown) => {
     // The command works without the upload, and the deploy that holds the lock may be the one that owes it.
     if (!(error instanceof Locked) || copies.lacksState(stack)) warn((error as Error).message);

@@ -1,11 +1,12 @@
-/** Finds the clusters on own hosts in a synthesized project, and their masters, without a state. */
+/** Finds the clusters in a synthesized project whose masters keep copies. Only on AWS does that need a state. */
 import * as path from "node:path";
-import { outputsInLocalState } from "../../stacks/local-state";
+import { readJson } from "../../../lib/contracts/text-file";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { clusterSummaries, type Template } from "../../stacks/template";
 import { variableArguments, type VariableOptions, variableValue } from "../../terraform/variables";
 import { clusterOf, type DeployedCluster } from "../deployed-cluster";
 import { type ClusterOutput, ownOutputs, type StackOutputs } from "../outputs/cluster-outputs";
+import { LocalCopy } from "./local-copy";
 
 /** The entry of a cluster in the comment `mesos_copies` of its stack, as `state-copy.ts` of the library writes it. */
 interface StateCopyComment {
@@ -15,6 +16,8 @@ interface StateCopyComment {
   readonly masters: readonly string[];
   /** Whether the program sets `clusterSecret`. */
   readonly hasOwnSecret?: boolean;
+  /** If so, machines are replaced, and only the state has their addresses. */
+  readonly isOnAws?: boolean;
 }
 
 /** The options of a command that decide how it logs in. */
@@ -23,14 +26,14 @@ export interface LoginOptions extends VariableOptions {
 }
 
 /** A cluster whose masters keep copies. */
-export interface DeclaredCluster extends Pick<StateCopyComment, "stacks" | "hasOwnSecret"> {
+export interface DeclaredCluster extends Pick<StateCopyComment, "stacks" | "hasOwnSecret" | "isOnAws"> {
   readonly name: string;
   /** The stack that creates it, or that of an environment which uses it. */
   readonly home: string;
   /** Set in the second case. Such a stack needs no secret of the cluster. */
   readonly isGuest?: true;
-  /** Its masters; undefined as long as only an apply can find out their addresses. */
-  login(): DeployedCluster | undefined;
+  /** Its masters, or the one at an address; undefined as long as only an apply can find out their logins. */
+  login(address?: string): DeployedCluster | undefined;
   /** The values of its stack's variables. */
   values(): string[];
 }
@@ -43,19 +46,19 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
     const valueOf = (name: string) =>
       variableValue(name, template, variableArguments(project, template, options));
     return ownOutputs(template.output ?? {}).flatMap((output) => {
-      const { stacks = [], masters: ids = [], hasOwnSecret } = comments[output.path ?? ""] ?? {};
+      const { stacks = [], masters: ids = [], hasOwnSecret, isOnAws } = comments[output.path ?? ""] ?? {};
       if (ids.length === 0) return [];
       const masters = output.masters.filter(({ instance_id: id = "" }) => ids.includes(id));
-      const login = () => {
-        const declared = withValues({ ...output, masters, agents: [], urls: [] }, template, valueOf);
-        return loginOf(declared, folder, options.key);
+      const login = (host?: string) => {
+        const known = { ...output, masters: host ? [{ host }] : masters, agents: [], urls: [] };
+        return loginOf(withValues(known, template, valueOf), project, home, options.key);
       };
       const values = () => Object.keys(template.variable ?? {}).flatMap((name) => valueOf(name) ?? []);
       const name = output.name as string;
       const isGuest = clusterSummaries(template).some(
         ([path, one]) => path === output.path && one.isImported,
       );
-      return { name, home, stacks, hasOwnSecret, login, values, ...(isGuest && { isGuest }) };
+      return { name, home, stacks, hasOwnSecret, isOnAws, login, values, ...(isGuest && { isGuest }) };
     });
   });
 }
@@ -78,14 +81,23 @@ export function withValues<T>(
 }
 
 /** The state has the values that only Terraform can compute. */
-function loginOf(declared: ClusterOutput, folder: string, key?: string): DeployedCluster | undefined {
+function loginOf(
+  declared: ClusterOutput,
+  project: string,
+  stack: string,
+  key?: string,
+): DeployedCluster | undefined {
   const output = { ...declared, ...(key !== undefined && { key_file: path.resolve(key) }) };
   for (const part of ["masters", "ssh_user", "ssh_port", "key_file", "bastion"] as const) {
     if (!JSON.stringify(output[part] ?? "").includes("${")) continue;
-    const outputs = (outputsInLocalState(folder) ?? {}) as StackOutputs;
+    const { isLocal, file } = new LocalCopy(project, stack);
+    const outputs = (isLocal && readJson<{ outputs?: StackOutputs }>(file)?.outputs) || {};
     const deployed = ownOutputs(outputs).find((one) => one.path === declared.path);
     if (deployed === undefined) return undefined;
     Object.assign(output, { [part]: deployed[part] });
   }
-  return { ...clusterOf(output, folder), ...(key !== undefined && { privateKeyFile: output.key_file }) };
+  return {
+    ...clusterOf(output, stackFolder(project, stack)),
+    ...(key !== undefined && { privateKeyFile: output.key_file }),
+  };
 }

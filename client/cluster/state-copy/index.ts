@@ -1,4 +1,5 @@
-/** The masters of a cluster on own hosts keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
+/** The masters of a cluster keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
+import { MASTER_VARIABLE } from "../../../lib/contracts/state-copy-format";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { COMMAND, progress, warn } from "../../terminal/print";
 import { printable } from "../../terminal/text";
@@ -88,10 +89,10 @@ export class StateCopies {
     );
     const writes = stacks.length > 0 && (purpose === "change" || this.isPending);
     process.once("exit", this.release);
+    let hasFetched = await this.fetchFromGiven(stacks);
     for (const cluster of this.clusters) await this.connect(cluster, purpose, writes);
     this.warnOfSilence(purpose);
     this.warnOfOtherName();
-    let hasFetched = false;
     for (const stack of stacks) if (await stack.forgetClosed()) hasFetched = true;
     this.checkFirstFetch(stacks);
     for (const stack of stacks) {
@@ -118,14 +119,19 @@ export class StateCopies {
     // A stack that has left the program is unknown here. Its scripts must not stop at our own lock.
     await stack?.mark();
     // If no master has answered, the scripts check the state as in a plain apply, in case one comes back.
-    if (this.all.some(({ isHeld }) => isHeld)) process.env.CDKTF_MESOS_STATE_GUARDED = "true";
+    // On AWS, a master that is replaced never does.
+    const isGuarded = this.all.some(({ isHeld }) => isHeld) || this.clusters.every(({ isOnAws }) => isOnAws);
+    if (isGuarded) process.env.CDKTF_MESOS_STATE_GUARDED = "true";
     try {
       await apply();
+      // A destroy has removed the machines.
+      for (const one of this.onAws) if (one.login() === undefined) this.leave(one);
     } finally {
       delete process.env.CDKTF_MESOS_STATE_GUARDED;
       // The apply may have set up a master, or cleaned it.
       await this.reconnect().catch((error: unknown) => warn((error as Error).message));
       await this.save();
+      for (const one of this.onAws) await shareSecret(this.project, this.masters.get(one) ?? []);
     }
   }
 
@@ -157,6 +163,34 @@ export class StateCopies {
     return [...this.masters.values()].flat();
   }
 
+  private get onAws(): DeclaredCluster[] {
+    return this.clusters.filter(({ isOnAws }) => isOnAws);
+  }
+
+  /** Stops asking the masters of a cluster, except those that stay. */
+  private leave(cluster: DeclaredCluster, stays: (master: Master) => boolean = () => false): void {
+    const known = this.masters.get(cluster) ?? [];
+    for (const master of known) if (!stays(master)) master.abandon();
+    this.masters.set(cluster, known.filter(stays));
+  }
+
+  /** On AWS, a folder without the current state cannot find the masters, so the user names one. @returns whether a state has changed */
+  private async fetchFromGiven(stacks: readonly StackCopy[]): Promise<boolean> {
+    const address = process.env[MASTER_VARIABLE];
+    if (!address || this.onAws.length === 0) return false;
+    for (const cluster of this.onAws) await this.connect(cluster, "read", false, address);
+    if (!stacks.some((one) => one.newest.copy !== undefined)) {
+      const reason =
+        problemsOf(this.all) ||
+        "it has no copy of this program's states, or its login needs a value from the state";
+      throw new Error(`could not fetch the state from ${address}, which ${MASTER_VARIABLE} names: ${reason}`);
+    }
+    this.checkFirstFetch(stacks);
+    const fetched = stacks.filter((one) => one.fetch());
+    for (const cluster of this.onAws) this.leave(cluster);
+    return fetched.length > 0;
+  }
+
   private hold(): void {
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- applies happen far from the start of their command
     held = this;
@@ -171,8 +205,20 @@ export class StateCopies {
     });
   }
 
-  private async connect(cluster: DeclaredCluster, purpose: Purpose, locks: boolean): Promise<void> {
-    const [declared, known = []] = [cluster.login(), this.masters.get(cluster)];
+  private async connect(
+    cluster: DeclaredCluster,
+    purpose: Purpose,
+    locks: boolean,
+    address?: string,
+  ): Promise<void> {
+    const declared = cluster.login(address);
+    // A new machine may have the address of the one that it replaces.
+    if (cluster.isOnAws && declared)
+      this.leave(
+        cluster,
+        ({ host, login }) => declared.instanceIds.get(host) === login.instanceIds.get(host),
+      );
+    const known = this.masters.get(cluster) ?? [];
     // Terraform may have computed other addresses.
     const added = declared?.masters.filter((host) => !known.some((one) => one.host === host)) ?? [];
     const login = declared && added.length > 0 ? await withKeyAgents(declared) : undefined;

@@ -149,6 +149,12 @@ export class Master {
     fs.rmSync(recordFile(this.draft), { force: true });
   }
 
+  /** Closes it without a request, because the machine may be gone. */
+  public abandon(): void {
+    this.isHeld = false;
+    this.close();
+  }
+
   private get isRecorded(): boolean {
     return fs.existsSync(recordFile(this.record));
   }

@@ -2,10 +2,13 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { SECRETS_FOLDER } from "../../../lib/contracts/file-paths";
-import { textOrEmpty } from "../../../lib/contracts/text-file";
+import { attempt } from "../../../lib/contracts/attempt";
+import { readJson, textOrEmpty } from "../../../lib/contracts/text-file";
 import { sha256 } from "../../../lib/contracts/hash";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
+import type { DeclaredCluster } from "./declared-clusters";
+import { LocalCopy } from "./local-copy";
 import { writeSecretFile } from "./notes";
 import type { Master } from "./master";
 
@@ -21,6 +24,7 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
   // New servers may get any passwords.
   if (masters[0] && masters.every((one) => one.isHeld && !one.hasJoined))
     forgetPasswordHash(project, masters[0].cluster.name);
+  if (masters[0]?.cluster.isOnAws && lacksSecret(masters)) return giveSecret(project, masters);
   const votes = ({ secret }: Master) => masters.filter((one) => one.secret === secret).length;
   const [source] = masters.filter(({ secret }) => secret !== undefined).sort((a, b) => votes(b) - votes(a));
   const [line, id, encoded = ""] = SECRET_LINE.exec(source?.secret ?? "") ?? [];
@@ -34,9 +38,11 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
   const folder = secretsFolder(project);
   const generated = path.join(folder, `${cluster.name}-${id}`);
   // master-guard.ts of the library compares it in each plan
-  if (cluster.hasOwnSecret) save(`${generated}.hash`, sha256(sha256(`weave:${secret}`)));
-  const file = `${generated}.fetched`;
+  if (cluster.hasOwnSecret) save(`${generated}.hash`, passwordHash(secret));
+  // On AWS, the id is that of the file in which the library saves the secret itself.
+  const file = cluster.isOnAws ? generated : `${generated}.fetched`;
   const ofKey = sha256(textOrEmpty(login.privateKeyFile) + cluster.name);
+  if (cluster.isOnAws && fs.existsSync(file)) return;
   const known = fs.existsSync(file)
     ? [textOrEmpty(file)]
     : [ofKey, textOrEmpty(generated), ...cluster.values()].flatMap((value) => [value, ...value.split(/\s+/)]);
@@ -45,6 +51,57 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
   progress(
     `fetched the secret of the cluster ${cluster.name} into ${path.relative(".", folder)}, which Git ignores`,
   );
+}
+
+/** On AWS, no resource sends the secret. The masters recognize it by its hash among this folder's, which may be those of other clusters. */
+async function giveSecret(project: string, masters: readonly Master[]): Promise<void> {
+  const held = masters.filter(({ isHeld }) => isHeld);
+  if (held[0] === undefined) return;
+  for (const [id, secret] of ownSecrets(project, held[0].cluster)) {
+    const answers = await held[0].ask(["compare"], passwordHash(secret)).catch(() => undefined);
+    if (answers?.[0]?.kind !== "same") continue;
+    const line = `${id} ${Buffer.from(secret).toString("base64")}`;
+    return void (await Promise.allSettled(held.map((one) => one.ask(["keep_secret"], line))));
+  }
+}
+
+interface StateFile {
+  readonly resources?: readonly {
+    readonly instances: readonly { attributes?: { id?: string; triggers_replace?: { value?: unknown } } }[];
+  }[];
+}
+
+/** The secrets in the project's files, and those of `change-passwords`, each with the id by which the library looks for its file. */
+function ownSecrets(
+  project: string,
+  { name, home, values }: DeclaredCluster,
+): (readonly [id: string, secret: string])[] {
+  const folder = secretsFolder(project);
+  const saved = (fs.existsSync(folder) ? fs.readdirSync(folder) : []).flatMap((file) => {
+    const [, cluster, id = ""] = /^(.+)-([0-9a-f]{8})$/.exec(file) ?? [];
+    return cluster === name
+      ? [[id, attempt(() => textOrEmpty(path.join(folder, file)))?.trim() ?? ""] as const]
+      : [];
+  });
+  const records = (readJson<StateFile>(new LocalCopy(project, home).file)?.resources ?? []).flatMap(
+    (one) => one.instances,
+  );
+  const changed = (
+    values()
+      .join(" ")
+      .match(/[0-9a-f]{64}/g) ?? []
+  ).flatMap((secret) => {
+    // changed-secret.ts of the library keeps this checksum
+    const record = records.find(
+      ({ attributes }) => attributes?.triggers_replace?.value === sha256(secret).slice(0, 8),
+    );
+    return record ? [[record.attributes?.id?.slice(0, 8) ?? "", secret] as const] : [];
+  });
+  return [...changed, ...saved];
+}
+
+function passwordHash(secret: string): string {
+  return sha256(sha256(`weave:${secret}`));
 }
 
 /** Lets the next plans have another `clusterSecret`. */

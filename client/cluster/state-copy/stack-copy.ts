@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { gzipSync } from "node:zlib";
 import { COMMAND, progress, warn } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
+import { MASTER_VARIABLE } from "../../../lib/contracts/state-copy-format";
 import { ownName } from "./holder";
 import type { LocalCopy } from "./local-copy";
 import { writePrivately } from "./notes";
@@ -67,6 +68,13 @@ export class StackCopy {
         `To replace it by this folder's state, run: ${FORCE}`,
       ].join("\n");
     }
+    if (this.isBehind && this.needsConsent) {
+      return [
+        `the masters have a newer state of ${stack} than this folder.`,
+        `To fetch it, run: ${MASTER_VARIABLE}=${this.masters()[0]?.host} npx ${COMMAND} status`,
+        `To replace it by this folder's state, run: ${FORCE}`,
+      ].join("\n");
+    }
     const mark = marks.find((one) => !hasResult(local, one) && !this.forced?.tokens.includes(one.token));
     if (mark === undefined) return undefined;
     return [
@@ -79,7 +87,7 @@ export class StackCopy {
   /** @returns whether the copy was newer, and has replaced the local state */
   public fetch(): boolean {
     const [{ copy }, local] = [this.newest, this.local.read()];
-    if (copy === undefined || !this.isBehind) return false;
+    if (copy === undefined || !this.isBehind || this.needsConsent) return false;
     const backup = local.text === "" ? "" : `; the earlier one is in ${this.local.backUp(local.text, copy)}`;
     writePrivately(this.local.file, copy.text);
     this.local.noteSynced(copy);
@@ -187,7 +195,13 @@ export class StackCopy {
   /** A whole copy that is older than a damaged one never replaces the newest state. */
   private get isBehind(): boolean {
     const [{ copy, damaged }, local] = [this.newest, this.local.read()];
+    if (this.needsConsent && this.forced?.revision !== undefined) return false;
     return compare(local, copy) === "behind" && !canRepair(local, damaged?.was);
+  }
+
+  /** A forged state can run commands here, beside the credentials for AWS. So only a command that names a master fetches one from there. */
+  private get needsConsent(): boolean {
+    return !process.env[MASTER_VARIABLE] && this.masters().some(({ cluster }) => cluster.isOnAws);
   }
 
   /** Whether the cluster runs, and neither side has its state. The apply refuses that, and must leave no trace on the masters. */

@@ -102,6 +102,7 @@ function unmarkedApply(given: DeclaredAccess): Apply | undefined {
   );
   // Without Terraform's lock, the state is elsewhere.
   if (!fs.existsSync(notes.lockFile)) return undefined;
+  if (settings.isOnAws && notes.textOf(".synced") === "") return undefined;
   const { ID: token } = JSON.parse(fs.readFileSync(notes.lockFile, "utf8")) as { ID: string };
   const access = { ...given, machines: settings.masters ?? given.machines };
   const line = [token, ...access.machines.map(({ host, record }) => `${host}/${record}`)].join(" ");

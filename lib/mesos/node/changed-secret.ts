@@ -20,12 +20,12 @@ export const FETCH_ADVICE =
  * secret is refused, because it could send the old passwords to machines. A destroy does not need it.
  *
  * @param record resource that keeps the checksum, which the command replaces
- * @param fetched gives the expression for the secret that was fetched from the masters, if they keep it
+ * @param fetched gives the expression for the secret that was fetched from the masters
  */
 export function changedSecret(
   record: TerraformData,
   clusterName: string,
-  fetched?: (record: string) => string,
+  fetched: (record: string) => string,
 ): string {
   const secrets = "Secrets that cdktf-mesos change-passwords has created";
   stackVariable(record, SECRETS, { ...OPTIONAL_TEXT, sensitive: true, description: secrets });
@@ -36,7 +36,7 @@ export function changedSecret(
   record.addOverride("triggers_replace", `\${try(reverse(${own})[0][0], null)}`);
   ignoreChanges(record, "triggers_replace");
   const errorMessage =
-    `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. ${fetched ? FETCH_ADVICE : ""}` +
+    `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. ${FETCH_ADVICE}` +
     `Copy the lines ${SECRETS} ` +
     `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
     `the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.\n\n${ERROR_CODES.wrongSecret}`;
@@ -49,8 +49,8 @@ export function changedSecret(
   return new TerraformLocal(record, "Secret", `\${${secretOf(dependable(record), fetched)}}`).asString;
 }
 
-function secretOf(record: string, fetched?: (record: string) => string): string {
-  const texts = fetched ? `join(" ", [var.${SECRETS}, ${fetched(record)}])` : `var.${SECRETS}`;
+function secretOf(record: string, fetched: (record: string) => string): string {
+  const texts = `join(" ", [var.${SECRETS}, ${fetched(record)}])`;
   const all = `distinct(regexall("[0-9a-f]{64}", ${texts}))`;
   return `join("", [for secret in ${all} : secret if substr(sha256(secret), 0, 8) == ${record}.triggers_replace])`;
 }

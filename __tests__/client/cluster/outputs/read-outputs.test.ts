@@ -69,7 +69,7 @@ describe("readOutputs", () => {
     const output = { cluster: {}, agent_addresses: {}, exports: {} };
     writeFileSync(
       join(stack, "cdk.tf.json"),
-      JSON.stringify({ "//": { mesos_copies: {} }, terraform, output }),
+      JSON.stringify({ "//": { mesos_copies: { "mesos/Mesos": {} } }, terraform, output }),
     );
 
     expect(() => readOutputs(project, "mesos")).toThrow(/go to that one, .* do not deploy, .* recover$/);

@@ -34,6 +34,7 @@ import { savedArtifacts } from "../common/artifact-upload";
 import { downloadCheck } from "../common/download-check";
 import { Join } from "../common/join";
 import { zooKeeperUrl } from "../common/master-addresses";
+import { StateCopy } from "../common/state-copy";
 import { Nodes } from "./nodes";
 import { OfferedTypes } from "./offered-types";
 import { Outbound } from "../../access/firewall/outbound";
@@ -210,6 +211,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.#volumes = new CloudVolumes(this, "Volumes", volumes, this._nodes.cloudAgents);
     this._routers = this.#createRouters(options, plan);
     this._launcher = this.#createLauncher(options, plan, reachable);
+    new StateCopy(this, "State-Copy", this._launcher, options.forget ? [] : this.masters, { isOnAws: true });
     keepDefaultNetwork(this, record, props.network);
     keepClusterRegion(this, options.network);
     keepClusterAccount(this, record);

@@ -74,8 +74,12 @@ export function generatedSecret(
  * Makes expressions, in Terraform's language, for the secret that the command `cdktf-mesos` has fetched from the masters; empty if it
  * has not. The file is named by the record, so it no longer counts after `change-passwords` or a destroy.
  */
-export function fetchedSecret(scope: Construct, clusterName: string): (record: string) => string {
-  return (record) => `try(file("${secretFile(scope, clusterName, record)}.fetched"), "")`;
+export function fetchedSecret(
+  scope: Construct,
+  clusterName: string,
+  ending = ".fetched",
+): (record: string) => string {
+  return (record) => `try(file("${secretFile(scope, clusterName, record)}${ending}"), "")`;
 }
 
 /** Path of the file with a hash of the live passwords, for `MasterGuard`. It is named by the record too. */

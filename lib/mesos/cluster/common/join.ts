@@ -59,7 +59,7 @@ export interface JoinProps {
    * @default - every state of such a cluster has that record
    */
   readonly oldest?: TerraformData;
-  /** Whether the masters keep the secret, so that a clone may have fetched it. */
+  /** Whether the masters keep a secret of any origin, so that a clone may have fetched it. On AWS, they keep only files of the project. */
   readonly mastersKeepSecret?: boolean;
   readonly options: Pick<
     NodeOptions,
@@ -143,7 +143,7 @@ export class Join extends Construct {
     const fetched =
       fetchedFor &&
       new TerraformLocal(record, "Fetched", `\${sensitive(${fetchedFor(dependable(record))})}`).asString;
-    const changed = changedSecret(record, clusterName, fetchedFor);
+    const changed = changedSecret(record, clusterName, fetchedFor ?? fetchedSecret(this, clusterName, ""));
     const source = { ...options, clusterName, keyText: ofKey };
     const generated = generatedSecret(record, privateKey, source, props.oldest, fetchedFor);
     this.secret = clusterSecret({ ...source, changed, fetched, generated });

@@ -6,7 +6,7 @@ import { terraformLiteral } from "../../../private/terraform-literal";
 import { Launcher } from "../../workloads/deployment/launcher";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { HostCluster } from "../hosts/host-cluster";
-import { StateCopy } from "../hosts/state-copy";
+import { StateCopy } from "../common/state-copy";
 import { referenceTo, referToCluster } from "../imported/cluster-reference";
 import { DeployedValues } from "../imported/deployed-values";
 import { type ClusterReference, ImportedCluster } from "../imported/imported-cluster";
@@ -25,7 +25,7 @@ export function guestCluster(stack: TerraformStack, id: string, cluster: IMesosC
   });
   const guest = new ImportedCluster(stack, id, refer);
   if (cluster instanceof HostCluster)
-    new StateCopy(guest, "StateCopy", guest._launcher, guest._launcher.hosts, false);
+    new StateCopy(guest, "StateCopy", guest._launcher, guest._launcher.hosts, { hasOwnSecret: false });
   return guest;
 }
 

@@ -36,7 +36,7 @@ import { HostSetup } from "./host-setup";
 import { hostTraffic } from "./host-traffic";
 import { MasterGuard } from "./master-guard";
 import { SharedHostFiles } from "./shared-host-files";
-import { StateCopy } from "./state-copy";
+import { StateCopy } from "../common/state-copy";
 import type { HostClusterProps } from "./host-cluster-props";
 import { keepCluster } from "../../../private/rename-guard";
 
@@ -253,7 +253,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const joins = nodesOf(this.#plan).map(({ machine }) => join.resourceOf(machine));
     guard.protect(join, [...joins, ...this.#routers.installed]);
     const masters = forget ? [] : guard.props.masters;
-    new StateCopy(this, "StateCopy", this._launcher, masters, clusterSecret !== undefined);
+    new StateCopy(this, "StateCopy", this._launcher, masters, { hasOwnSecret: clusterSecret !== undefined });
   }
 
   /** Sets up every host, and returns the resources that exist once all are nodes. */

@@ -1,6 +1,7 @@
 import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-network-interfaces";
 import type { Construct } from "constructs";
 import { CLUSTER_TAG } from "../../../contracts/aws-tags";
+import { MASTER_VARIABLE } from "../../../contracts/state-copy-format";
 import type { TerraformData } from "../../../private/terraform-data";
 import { addCheck, ignoreChanges } from "../../../private/kept-value";
 
@@ -31,7 +32,7 @@ export function refuseSameName(cluster: Construct, clusterName: string, first: T
   const errorMessage =
     `${cluster.node.path}: a cluster named ${clusterName} already runs in this region (its first master has \${jsonencode(self.input)}), but it ` +
     "is not in this Terraform state, so a deploy would create a second one. If it is yours, deploy where its state is, or keep the " +
-    `state in a backend such as S3. If its state is lost, delete what has the tag ${CLUSTER_TAG} = ${clusterName} in AWS. For ` +
+    `state in a backend such as S3. If its state is lost, fetch the masters' copy: ${MASTER_VARIABLE}=ADDRESS npx cdktf-mesos status. Without a copy, delete what has the tag ${CLUSTER_TAG} = ${clusterName} in AWS. For ` +
     "another cluster, set another 'clusterName', or 'allowSameName'.";
   ignoreChanges(first, "input");
   addCheck(first, "postcondition", "self.input == null", errorMessage);

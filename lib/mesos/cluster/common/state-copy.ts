@@ -15,18 +15,19 @@ export class StateCopy extends TerraformElement {
     id: string,
     private readonly launcher: Launcher,
     private readonly masters: readonly MesosHost[],
-    private readonly hasOwnSecret: boolean,
+    private readonly traits: { readonly hasOwnSecret?: boolean; readonly isOnAws?: true },
   ) {
     super(cluster, id);
     Aspects.of(this).add({ visit: () => this.stacks().forEach((stack) => this.writeFile(stack)) });
   }
 
   public override toTerraform(): object {
+    if (this.stacks().length === 0) return {};
     // client/cluster/state-copy/declared-clusters.ts reads it
     const comment = {
       stacks: this.stacks().map(({ node }) => node.id),
       masters: this.masters.map(instanceIdOf),
-      hasOwnSecret: this.hasOwnSecret,
+      ...this.traits,
     };
     return { "//": { mesos_copies: { [this.cluster.node.path]: comment } } };
   }
@@ -34,6 +35,8 @@ export class StateCopy extends TerraformElement {
   /** A stack that reads the masters from a state, like that of the demo shop, has only the cluster's name in common with it. */
   private stacks(): TerraformStack[] {
     const { launcher } = this;
+    // On AWS, the commands find the masters only in the local state of the cluster's own stack.
+    if (this.traits.isOnAws && localBackendOf(TerraformStack.of(launcher)) === undefined) return [];
     const named = launchersIn(this.node.root).filter((one) => one.clusterName === launcher.clusterName);
     const isUnique = named.filter(({ agents }) => agents.members !== undefined).length === 1;
     const users = isUnique ? named : launcher.inOtherStacks;
@@ -51,6 +54,7 @@ export class StateCopy extends TerraformElement {
       workspaces: backend.workspace_dir ?? WORKSPACES,
       clusters: launchers.map(({ clusterName }) => clusterName),
       masters: isKnown ? this.masters.map(machineAccess) : undefined,
+      isOnAws: this.traits.isOnAws,
     };
     writeCopySettings(stack, settings);
   }
