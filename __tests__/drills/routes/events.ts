@@ -57,6 +57,14 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
     title: "a second name, a redirect and a path with a password are added",
     play: addRoutes,
   },
+  {
+    name: "route-rollback",
+    title:
+      "a bad version drops a password and a name and moves the port, and the leader loses power meanwhile",
+    masters: 3,
+    after: ["route-added"],
+    play: rollBackRoutes,
+  },
   { name: "route-certificate", title: "a certificate is renewed", play: renewCertificate },
   {
     name: "route-package",
@@ -106,6 +114,25 @@ async function addRoutes(stack: RoutedStack): Promise<void> {
   await stack.expect(`https://${NAMES.redirected}/a`, 308, /^https:\/\/notes\.example\.com\/a$/);
   await stack.expect(`${NOTES}admin`, 401);
   await stack.expect(`https://admin:open-sesame@${NAMES.notes}/admin`, 200);
+}
+
+async function rollBackRoutes(stack: RoutedStack): Promise<void> {
+  const { cluster, declared } = stack;
+  const statuses = new Set<number>();
+  const old = (await cluster.tasks()).map(({ id }) => id);
+  const changed = { version: "bad", port: declared.port + 1, moreRoutes: false, stopsFirst: false };
+  const deploy = stack.refusedDeploy(changed, /the previous version runs on all replicas again/);
+  const failure = within(300, "the new version", async () => {
+    if ((await cluster.tasks()).every(({ id }) => old.includes(id))) throw new Error("it has not started");
+  }).then(() => loseLeader(stack));
+  const ended = Promise.allSettled([deploy, failure]);
+  do statuses.add((await request(`${NOTES}admin`, stack.way(NOTES))).status);
+  while (!(await Promise.race([ended, sleep(200, false)])));
+  await Promise.all([deploy, failure]);
+
+  expect([...statuses]).toEqual([401]);
+  await stack.expect(`https://admin:open-sesame@${NAMES.notes}/admin`, 200);
+  await stack.expect(`https://${NAMES.second}/`, 200);
 }
 
 async function renewCertificate(stack: RoutedStack): Promise<void> {

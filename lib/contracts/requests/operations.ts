@@ -22,6 +22,7 @@ export interface Cause {
   readonly person?: string;
 }
 
+/** An operation, with all that decides whether it conflicts with another. */
 export interface Operation extends Cause {
   /** Leases with the same id never conflict. */
   readonly id?: string;
@@ -33,6 +34,7 @@ export interface Operation extends Cause {
 /** Has the id of the operation that runs Terraform, so that its steps do not wait for it. */
 export const OPERATION_VARIABLE = "CDKTF_MESOS_OPERATION";
 
+/** The request by which a command holds a lease. */
 export interface OperationRequests {
   /**
    * Holds a lease until it is cancelled. The lease also covers the services and jobs that mount one of the volumes. It goes to all
