@@ -378,7 +378,9 @@ export class Search {
       const advice = failures.flatMap((run) => adviceOf(run, this.hasLostFolder));
       const distinct = new Map(advice.map((move) => [JSON.stringify([move.words, move.variables]), move]));
       if (distinct.size > 0) this.note("(they follow the advice)");
-      await this.wait(Math.max(0, ...failures.map(endOfWait)) - this.ground.now(), () => false);
+      // The holder of a lock has usually ended by itself.
+      if (tries > 0)
+        await this.wait(Math.max(0, ...failures.map(endOfWait)) - this.ground.now(), () => false);
       for (const move of distinct.values())
         await this.runAndJudge({ ...move, edits: move.words[0] === "deploy" ? ["correction"] : [] });
     }

@@ -6,6 +6,7 @@ import * as cdktf from "cdktf";
 import * as library from "../../../../lib";
 import { BEGIN_LINE } from "../../../../lib/contracts/ssh-sessions";
 import { stepIn } from "../../../../lib/contracts/step-format";
+import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { Machine as SshMachine } from "../../../../client/cluster/ssh/machine";
 import { Machine } from "../../../launcher/simulation/world/machine";
 import { EPOCH, World } from "../../../launcher/simulation/world/world";
@@ -36,7 +37,7 @@ const [APP, TERRAFORM, HOST] = ["the-program", "modelled-terraform", "192.0.2.11
 
 /** The steps that set machines up, or need a builder or the real Terraform. */
 const SKIPPED_STEPS =
-  /^(?:check-(?:data|downloads|host-keys|private-key)|claim-masters|lock-artifacts|require-lock|install-node-js|compare-passwords|\w+-secret|restore-certificates|mark-copy|deploy-image|try-builds)$/;
+  /^(?:check-(?:downloads|host-keys|private-key)|claim-masters|lock-artifacts|require-lock|install-node-js|compare-passwords|\w+-secret|restore-certificates|mark-copy|deploy-image|try-builds)$/;
 
 /** They leave out the logins, and the copy of the state on the masters. */
 const PATCHES: Patches = {
@@ -142,9 +143,11 @@ class Simulation implements Ground, Outside {
     return this.terraform.run(child, args.slice(args.indexOf(TERRAFORM) + 1));
   }
 
-  public runAtOnce: Outside["runAtOnce"] = (program, _, { cwd, env }) => {
+  public runAtOnce: Outside["runAtOnce"] = (program, args, { cwd, env }) => {
     if (program === APP) return this.synthesize(cwd, env);
-    const outputs: Record<string, string> = { [TERRAFORM]: "{}", restic: "", ssh: BEGIN_LINE };
+    const state =
+      args[0] === "state" ? textOrEmpty(join(cwd, `../../../terraform.${basename(cwd)}.tfstate`)) : "";
+    const outputs: Record<string, string> = { [TERRAFORM]: state || "{}", restic: "", ssh: BEGIN_LINE };
     return { status: program in outputs ? 0 : 1, stdout: outputs[program] ?? "", stderr: "" };
   };
 
