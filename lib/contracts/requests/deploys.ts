@@ -1,5 +1,4 @@
 /** The requests of provisioners. Each master keeps the definitions on its own, so most go to all of them. All are safe to repeat. */
-import type { Manifest } from "../manifest-format";
 import type { TaskInfo } from "../definition-format";
 import type { Signature } from "../release-format";
 import type { TaskSpec } from "../task-spec";
@@ -10,10 +9,6 @@ import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
 export interface DeployRequests {
   /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
   "check-agents": { params: None; result: { readonly refusal?: string } };
-  /** Those of all stacks. */
-  manifests: { params: None; result: Manifest[] };
-  /** Takes the place of the stack's last one, once the guards have passed. */
-  "keep-manifest": { params: { readonly manifest: Manifest }; result: undefined };
   /** Keeps the aliases of these applications. Those of others stay, as other stacks may have them. */
   "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: undefined };
   /** Closes the links that a stack's deploy has removed. It comes last, when no replica of an earlier version needs them. */

@@ -2,6 +2,7 @@
 import type { AgentRequests, ByHandRequests } from "./by-hand";
 import type { DeployRequests } from "./deploys";
 import type { LogRequests } from "./logs";
+import type { ManifestRequests } from "./manifests";
 import type { ImageStoreRequests } from "./image-store";
 import type { OperationRequests } from "./operations";
 import type { ReleaseRequests } from "./releases";
@@ -15,6 +16,7 @@ export type Requests = AgentRequests &
   ByHandRequests &
   DeployRequests &
   LogRequests &
+  ManifestRequests &
   OperationRequests &
   ReleaseRequests &
   ReportRequests &

@@ -7,7 +7,8 @@ import {
   type Manifest,
   MANIFEST_PREFIX,
 } from "../../../lib/contracts/manifest-format";
-import type { DeployRequests, Owner } from "../../../lib/contracts/requests/deploys";
+import type { Owner } from "../../../lib/contracts/requests/deploys";
+import type { ManifestRequests } from "../../../lib/contracts/requests/manifests";
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";
@@ -48,7 +49,7 @@ export function manifestsHandOver(host: Store): HandOver[] {
   });
 }
 
-export const MANIFEST_HANDLERS: Handlers<Pick<DeployRequests, "manifests" | "keep-manifest">> = {
+export const MANIFEST_HANDLERS: Handlers<ManifestRequests> = {
   manifests: { isHosted: () => true, run: async (context) => readManifests(context) },
   "keep-manifest": {
     async run(context, { manifest }) {
