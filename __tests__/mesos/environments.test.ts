@@ -279,6 +279,17 @@ describe("an environment on production's cluster", () => {
     );
   });
 
+  it("claims its tasks and volumes, in case its state gets lost", () => {
+    const { stack, cluster, task, synth } = program(["staging"]);
+    task({
+      volumes: [{ volume: new Volume(stack, "Data", { cluster, volumeName: "data" }), path: "/data" }],
+    });
+
+    expect(JSON.stringify(synth())).toMatch(
+      /^(?=.*--project=cdktf-mesos)(?=.* claim \S+ staging cdktf-mesos )/,
+    );
+  });
+
   it("cannot mount production's volume by its id", () => {
     const [staging, production] = [program(["staging"]), program([])];
     const imported = MesosCluster.fromCluster(

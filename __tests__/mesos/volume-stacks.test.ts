@@ -92,6 +92,13 @@ describe.each([
       MesosCluster.fromProject(testStack(), "Mesos", otherProject(create)),
   ],
 ])("a Volume on a cluster from %s", (kind, refer) => {
+  it("belongs to a stack that can take over a lost state only in the program that creates the cluster", () => {
+    const cluster = refer(hosts);
+    mount(cluster, volume(cluster));
+
+    expect(JSON.stringify(synth(cluster)).includes("--project=")).toBe(kind === "fromCluster");
+  });
+
   it("is a folder that its own stack creates before the task, and releases after it", () => {
     const cluster = refer(hosts);
     const data = volume(cluster);
@@ -109,11 +116,7 @@ describe.each([
     expect(data.volumeId).toBe("data@nas");
     expect(stepInput(records.Mesos_Volumes_data_Record, "on-node")).toMatchObject({
       access: { machines: [{ host: "192.0.2.2", port: "2222" }] },
-      after: [
-        expect.stringContaining("check-name volume-data@nas"),
-        expect.stringContaining(" create "),
-        expect.stringContaining(" claim "),
-      ],
+      after: [expect.stringContaining("check-name volume-data@nas"), expect.stringContaining(" create ")],
     });
     expect(scripts.Db.depends_on).toContain("null_resource.Mesos_Volumes_Host-nas_Offer");
     expect(records.Mesos_Launcher_Teardown_Services.depends_on).toContain(

@@ -8,7 +8,7 @@ export interface Claim extends Owner {
   readonly hasLeft?: boolean;
 }
 
-/** The folder on an agent of your own with a `VolumeClaim` for each volume of a stack that imports the cluster. */
+/** The folder on an agent of your own with a `VolumeClaim` for each volume of an environment that shares the cluster. */
 export const VOLUME_CLAIMS = "/etc/cdktf-mesos/volume-claims";
 
 /** A stack's claim on a volume, with the arguments that release it. */

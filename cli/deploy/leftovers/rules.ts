@@ -36,7 +36,7 @@ export interface Belongings {
 /**
  * @param program the stack's resources on the cluster
  * @param changes those in its plan
- * @returns undefined if the cluster has `forget`
+ * @returns undefined if the cluster has `forget`, or if no claim can be recognized as this stack's
  */
 export function belongingsOf(program: readonly Change[], changes: readonly Change[]): Belongings | undefined {
   const tasks = program.find(stopsTasks)?.block;
@@ -45,6 +45,7 @@ export function belongingsOf(program: readonly Change[], changes: readonly Chang
   if (owner === undefined) return undefined;
   const state = changes.filter(({ before }) => before !== undefined);
   const id = state.find(({ metadata }) => metadata.removes?.kind === "launcher")?.before?.id;
+  if (id === undefined && owner.project === undefined) return undefined;
   return {
     owner: { ...owner, id: (id ?? "") as string },
     declared: Object.keys(tasks?.for_each ?? {}),

@@ -101,7 +101,10 @@ export interface Owner {
   /** Identifies its Terraform state, also after the stack is renamed. Empty if that state has none. */
   readonly id: string;
   readonly stack: string;
-  /** The `projectId` in its `cdktf.json`, which all clones share. */
+  /**
+   * The `projectId` in its `cdktf.json`, which all clones share. Only the program that creates the cluster has one. Of two programs that
+   * import it, one may be a copy that takes over some tasks, and that looks just like a stack whose state was lost.
+   */
   readonly project?: string;
 }
 

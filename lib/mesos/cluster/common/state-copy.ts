@@ -5,7 +5,7 @@ import { machineList } from "../../ssh/host-keys";
 import { writeCopySettings } from "../../ssh/step-files";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { machineAccess } from "../../ssh/step";
-import { Launcher } from "../../workloads/deployment/launcher";
+import { type Launcher, launchersIn } from "../../workloads/deployment/launcher";
 
 /** Records which states the masters keep a copy of: in a comment for the commands, and in a file of each stack for the steps. */
 export class StateCopy extends TerraformElement {
@@ -58,8 +58,4 @@ export class StateCopy extends TerraformElement {
     };
     writeCopySettings(stack, settings);
   }
-}
-
-function launchersIn({ node }: Construct): Launcher[] {
-  return node.findAll().filter((one) => one instanceof Launcher);
 }

@@ -82,7 +82,7 @@ export class LauncherFiles {
       uploadDirectory(folder, upload, {
         after: [
           `mkdir -p -m 700 ${upload}/etc`,
-          `echo ${owner} --project=${project}${jobs} >${upload}/etc/owner`,
+          `echo ${owner}${project ? ` --project=${project}` : ""}${jobs} >${upload}/etc/owner`,
           ...(guestOn(launcher.node.scope as Construct) ? [`echo ${owner} >${upload}/etc/guest`] : []),
         ],
       }),

@@ -118,6 +118,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       agents: props.agents.members ?? [],
       hasLastStep: () => this.policies.hasLastStep,
       release: () => this.release.inputFor(),
+      isOfCreator: launchersIn(this.node.root).some((one) => one.creates(props.clusterName)),
       forget,
     });
     this.files = new LauncherFiles(this, props);
@@ -132,6 +133,10 @@ export class Launcher extends Construct implements ClusterLauncher {
     provideNullProvider(this);
     atSynth(this, () => followRenamedProject(this));
     removeStaleSecrets(this);
+  }
+
+  private creates(clusterName: string): boolean {
+    return this.props.machines !== undefined && this.props.clusterName === clusterName;
   }
 
   private summary(): ClusterSummary {
@@ -236,4 +241,9 @@ export class Launcher extends Construct implements ClusterLauncher {
   public agentRoleArns(agentGroup?: string): readonly string[] {
     return this.props.agentRoleArns?.(agentGroup) ?? [];
   }
+}
+
+/** The launchers in a construct, such as a stack or the program. */
+export function launchersIn({ node }: Construct): Launcher[] {
+  return node.findAll().filter((one) => one instanceof Launcher);
 }

@@ -41,6 +41,8 @@ export interface TeardownProps extends ClusterBasics {
   readonly hasLastStep: () => boolean;
   /** The input by which a removal is signed. */
   readonly release: () => OfRelease;
+  /** Whether this program creates the cluster, in any of its stacks. */
+  readonly isOfCreator: boolean;
 }
 
 /**
@@ -63,7 +65,7 @@ export class Teardown extends Construct {
   /** Those of them that are jobs. */
   public readonly jobs = new Set<string>();
   private readonly reach: readonly ITerraformDependable[];
-  private readonly project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
+  private readonly project?: string;
   private readonly stack = asWord(TerraformStack.of(this).node.id);
   private readonly masters: OnMasters;
   private launcher?: TerraformData;
@@ -74,6 +76,8 @@ export class Teardown extends Construct {
     private readonly props: TeardownProps,
   ) {
     super(scope, id);
+    if (props.isOfCreator)
+      this.project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
     this.masters = { access: storedAccess(this, props.ssh), root: stored("root") };
     this.reach = props.reach;
     if (props.agents.length > 0) this.reach = [...props.reach, this.moveTasks(props.agents)];

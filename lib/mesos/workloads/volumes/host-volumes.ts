@@ -51,12 +51,13 @@ export class HostVolumes extends Volumes {
     const mayGo = props.deleteOnRemoval === true;
     const fate = mayGo ? "delete" : "keep";
     const claimant = this.props.owner?.();
-    const stack = claimant && `${claimant.stack} ${claimant.project}`;
+    // A claim keeps the name of its stack, and only an environment cannot be renamed.
+    const stack = claimant?.project && guestOn(this.cluster) && `${claimant.stack} ${claimant.project}`;
 
     const record = new TerraformData(volume, "Record", {
       dependsOn: [agent.scripts],
       provisioners: agent.runAll([
-        ...(stack && guestOn(this.cluster) ? [`inherit ${folder} ${stack}`] : []),
+        ...(stack ? [`inherit ${folder} ${stack}`] : []),
         ...(checksName ? [`check-name ${resource} ${folder} ${data}`] : []),
         `create ${folder} ${data} \${self.id}`,
         ...(stack ? [`claim ${folder} ${stack} ${resource} ${fate} \${self.id}`] : []),
