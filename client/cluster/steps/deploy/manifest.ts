@@ -21,6 +21,7 @@ import {
   requireKeptData,
   withManifests,
 } from "../../data-guard";
+import type { LauncherError } from "../../launcher/session";
 import { declaredOf } from "../machines";
 import { noteRefusal } from "../mark-copy";
 import { pullState } from "../pull-state";
@@ -83,10 +84,14 @@ export async function keepManifest(
   { owner, record, only }: DeployStepInputs["keep-manifest"],
   read = storedRecords,
 ): Promise<void> {
-  const manifests = (await launchers.all("manifests", {})).flat();
+  // An environment uses production's launcher, which may be too old for manifests. The state then decides alone.
+  const answers = await launchers
+    .all("manifests", {})
+    .catch((error: LauncherError) => (error.code === "bad-request" ? undefined : Promise.reject(error)));
+  if (answers === undefined) return;
   const { earlier, before, after } = await read(record);
   const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
-  await launchers.all("keep-manifest", { manifest: nextManifest(manifests, owner, entries) });
+  await launchers.all("keep-manifest", { manifest: nextManifest(answers.flat(), owner, entries) });
 }
 
 async function storedRecords(record: OfRecord["record"]): Promise<DataRecords> {
