@@ -3,6 +3,7 @@ import { asRoot } from "../../../client/cluster/as-root";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import type { ClusterOutput } from "../../../client/cluster/outputs/cluster-outputs";
+import { newSignature } from "../../../client/cluster/releases/checkout";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { releaseCommand } from "../../../client/cluster/volumes/release-command";
@@ -104,9 +105,11 @@ export async function leftAtDeploy(
     const run = async () => {
       const cluster = await withKeyAgents(clusterOf(output, planned.folder));
       // The apply has given them to the new state.
-      for (const [task, { id, stack: from, project }] of await taskClaims(cluster)) {
-        if (!left.tasks.some(([one, claim]) => one === task && claim.stack === from)) continue;
-        await mastersOf(cluster).all("release-service", { name: task, owner: { id, stack: from, project } });
+      const claims = await taskClaims(cluster);
+      for (const [task, was] of left.tasks) {
+        const [, owner] = claims.find(([one, claim]) => one === task && claim.stack === was.stack) ?? [];
+        if (owner === undefined) continue;
+        await mastersOf(cluster).all("release-service", { name: task, owner, by: newSignature() });
         progress(`removed ${task}`);
       }
     };

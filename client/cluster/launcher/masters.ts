@@ -104,8 +104,7 @@ export function settled<Result>(answers: readonly Answer<Result>[]): { results: 
     throw new LauncherError(lost.host, lost.code, `${lost.host}: ${lost.message}; ${doubt}`);
   }
   if (errors.length === answers.length) throw joined(errors);
-  const results = answers.flatMap((answer) => (answer.error === undefined ? [answer.result] : []));
-  return { results, missed: errors.map(({ host }) => host) };
+  return { results: resultsOf(answers), missed: errors.map(({ host }) => host) };
 }
 
 function joined(errors: readonly LauncherError[], hasChanged = false): LauncherError {
