@@ -7,7 +7,7 @@ import { definitionOf, masterState, specOf } from "../support/mesos-state";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
 import { markOutgoing, outgoingServices } from "../../../machines/launcher/commands/services/outgoing";
 import { installRoutes, routeLines } from "../../../machines/launcher/routes/service-routes";
-import { offerRoutes, takeRoutes } from "../../../machines/launcher/routes/versions";
+import { offerRoutes, returnRoutes, takeRoutes } from "../../../machines/launcher/routes/versions";
 import { routed, RoutedHost } from "./routed-host";
 
 const [SHOP, ADMIN] = ["/", "/admin"].map((path) => ({ host: "shop.example", path }));
@@ -34,6 +34,15 @@ it.each([
   await takeRoutes(host, "front");
 
   expect(routeLines(host).sort()).toEqual([lineOf("front", own), lineOf("web", rest)]);
+});
+
+it("a route that returns with its service gets the guards of another service that has taken it", async () => {
+  await installRoutes(host, "web", lineOf("web", { routes: [] }));
+  await installRoutes(host, "front", lineOf("front", { routes: [{ ...SHOP, login: "hash" }] }));
+
+  await returnRoutes(host, "web", { routes: [{ ...SHOP, certificate: "none" }] });
+
+  expect(routeLines(host).map((line) => line.includes("hash"))).toEqual([true, true]);
 });
 
 it("a service with other routes gets them at once", async () => {

@@ -111,6 +111,9 @@ export async function returnRoutes(host: Host, name: string, old: Routes | undef
   holdBack(host, name, { ...next, version: wantedVersion(host, name) });
   await followRoutes(host, lineOf(name, old));
   await serveInterim(host, name, old, next, true);
+  // Another service may have taken one of them, and keep it. Either may then get its requests.
+  for (const rival of rivalsFor(host, name, old))
+    await serveInterim(host, name, servedRoutes(host, name), servedRoutes(host, rival), false);
 }
 
 /** The other services that serve one of these routes or ports. */
