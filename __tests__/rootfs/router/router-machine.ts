@@ -18,6 +18,9 @@ else eval "setsid $(sed -n 's/^ExecStart=//p' systemd/mesos-router.service) &>/d
 export class RouterMachine extends Sandbox {
   private scripts = 0;
 
+  /** A command through which its scripts run, and so HAProxy. */
+  prefix = "";
+
   constructor(
     private readonly network: PrivateNetwork,
     settings: object,
@@ -59,7 +62,11 @@ export class RouterMachine extends Sandbox {
       "source lib/router.sh",
     ];
     const script = this.write(`script-${++this.scripts}`, [...lines, commands].join("\n"));
-    return this.start(this.write(`${this.scripts}`, `exec ${this.network.enter} bash '${script}'`), [], env);
+    return this.start(
+      this.write(`${this.scripts}`, `exec ${this.prefix} ${this.network.enter} bash '${script}'`),
+      [],
+      env,
+    );
   }
 
   /** The output of commands that must succeed. */
