@@ -1,4 +1,5 @@
 // The recorded cluster of each release is planned, and migrated in a model, also with a kill at each moment.
+import { isFormerGuard } from "../../../cli/migration/old-records";
 import { closedGates } from "../../../cli/migration/gate";
 import { planLines } from "../../../cli/migration/plan-text";
 import { forgottenSettings } from "../../../cli/migration/shop-settings";
@@ -26,7 +27,7 @@ const CURRENT = recordedIds().filter((id) => recipeOf(id).format === FORMAT);
 
 // There is none between a change of the format and its release.
 for (const id of CURRENT)
-  it(`the cluster ${id} needs no migration, and each of its resources keeps its address`, () => {
+  it(`the cluster ${id} needs no migration, and each of its resources but the former guards keeps its address`, () => {
     const { states } = recordedCluster(id);
     for (const { name: stack, template, state } of upgraded(id, KEEPING).stacks) {
       const stored = states[stack]?.resources.filter(({ mode }) => mode === "managed") ?? [];
@@ -34,7 +35,9 @@ for (const id of CURRENT)
       expect(closedGates(template, state)).toEqual([]);
       expect(stored).not.toEqual([]);
       expect(
-        stored.filter(({ type, name }) => !template.resource?.[type]?.[name]).map(({ name }) => name),
+        stored
+          .filter(({ type, name }) => !template.resource?.[type]?.[name] && !isFormerGuard(`${type}.${name}`))
+          .map(({ name }) => name),
       ).toEqual([]);
     }
   });
