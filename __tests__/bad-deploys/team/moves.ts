@@ -39,6 +39,8 @@ export interface Mix {
   /** The weight of deploys. Those of all other commands add up to 80. */
   readonly deploys: number;
   readonly destroys: number;
+  /** The chance that a deploy or a destroy is a job that gets cancelled, beyond its usual mishaps. */
+  readonly cancels?: number;
   /** The chance that a version which crashes gets the default time to start. */
   readonly patience: number;
   /** The longest time for which the container of `run` stays. */
@@ -120,7 +122,9 @@ export class Moves {
     const words = [kind, ...name, ...this.argumentsOf(kind, environment, variables)];
     const kinds: Mishap[] = ["Ctrl-C", "kill -9", "a broken connection", "a broken connection"];
     if (isOfStack) kinds.push("a cancelled job");
-    const mishap = random.chance(0.22) ? { kind: random.pick(kinds), ...this.moment(kind) } : undefined;
+    let mishap = random.chance(0.22) ? { kind: random.pick(kinds), ...this.moment(kind) } : undefined;
+    if (isOfStack && this.mix.cancels && random.chance(this.mix.cancels))
+      mishap = { kind: "a cancelled job", ...this.moment(kind) };
     return { person, environment, words, variables, mishap, ...(kind === "deploy" && this.edits()) };
   }
 

@@ -29,6 +29,8 @@ import type { Pace } from "./search";
 export const PACE: Pace = {
   deploys: 12,
   destroys: 1,
+  // Only here do the masters keep a copy of the state that such a job loses.
+  cancels: 0.15,
   patience: 0,
   longestRunSec: 20,
   longestPauseSec: 3,
