@@ -31,6 +31,27 @@ async function deploy({ operator, world }: Story, spec: ServiceSpec): Promise<vo
   await world.sleep(30);
 }
 
+test.each([
+  ["scales up further", (story: Story) => story.operator.scale(NAME, 4), { outcome: "running" }],
+  [
+    "deploys another version",
+    (story: Story) => story.operator.install({ ...FIXED, version: "good-1" }),
+    { outcome: "unfinished", reason: expect.stringContaining("a deploy has replaced this version") },
+  ],
+])("a wait ends soon if a colleague %s meanwhile", (_, change, result) =>
+  Story.play(async (story) => {
+    const { operator, master, world } = story;
+    await deploy(story, FIXED);
+    await operator.scale(NAME, 3);
+    const [began, wait] = [world.time, master.request("await-service", { name: NAME, limitSec: 900 })];
+    await world.sleep(0.3);
+    await change(story);
+
+    expect((await wait).result).toMatchObject(result);
+    expect(world.time - began).toBeLessThan(120);
+  }),
+);
+
 test("on a full disk, only files of the reserve are needed to scale down and to stop, also over a reboot", () =>
   Story.play(async (story) => {
     await deploy(story, FIXED);

@@ -66,10 +66,20 @@ export class AwaitedUpdate {
       );
     // The record has all definitions, so it is read only after a change.
     const generation = this.wait.generation ?? update?.generation;
-    if (generation === undefined || Number(declaredAt) === generation) return;
-    const last = readUpdate(host, name);
+    const last =
+      generation === undefined || Number(declaredAt) === generation ? undefined : readUpdate(host, name);
     if (last?.cause !== undefined && last.generation === generation)
       throw new Failure(last.failure ?? `it returns to its previous version, because ${last.cause}`);
+    // The replicas for which a command by hand waits will never run.
+    if (
+      this.wait.generation === undefined &&
+      Number(declaredAt) > Number(first?.declaredAt) &&
+      hash !== first?.hash
+    )
+      throw new WaitEnd(
+        "unfinished",
+        "a deploy has replaced this version meanwhile; to check, run: npx cdktf-mesos status",
+      );
   }
 
   /** @throws WaitEnd if the wait must end without a rollback, although a replica is not healthy */

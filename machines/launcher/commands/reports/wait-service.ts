@@ -143,7 +143,7 @@ class Wait {
   constructor(
     private readonly context: Context,
     private readonly name: string,
-    private readonly all: readonly Wanted[],
+    private all: readonly Wanted[],
     private readonly timeoutSec: number,
     private readonly update: AwaitedUpdate,
     /** The tasks whose version was healthy until the `restart` or `scale` that this wait follows. */
@@ -170,6 +170,8 @@ class Wait {
       onLook();
       this.update.requireOngoing(this.proven.length > 0);
       const scale = readScale(context, name);
+      // A colleague has scaled it up meanwhile.
+      if (scale && scale.replicas > this.all.length) this.all = readService(context, name).wanted;
       const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
       const completed = completedAmong(context, wanted, view.tasks);
       const progress = progressOf(wanted, view, clock.now(), context.periods, completed);
