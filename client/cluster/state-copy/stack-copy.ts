@@ -49,8 +49,10 @@ export class StackCopy {
     const { revision, copy, damaged, marks } = this.newest;
     const [local, { stack, file }] = [this.local.read(), this.local];
     const isOverridden = this.forced?.revision === revision;
+    // Only a stack with machines needs more than a deploy to build a new state.
+    const hasMachines = this.masters().some(({ cluster }) => cluster.home === stack && !cluster.isGuest);
     const ifLost = (override: string) =>
-      copy === undefined && local.state?.isStub !== false
+      hasMachines && copy === undefined && local.state?.isStub !== false
         ? 'If that folder is lost, see "If the masters have no copy" in docs/second-computer.md.'
         : `If that folder is lost, ${override}: ${FORCE}`;
     if (damaged !== undefined && !canRepair(local, damaged.was) && !isOverridden) {
