@@ -408,7 +408,9 @@ export class Search {
     known.isAtRest = await this.wait(pace.healingSec, ({ at, replicas }) => {
       const now = JSON.stringify(replicas.filter((one) => one.environment === environment));
       if (now !== last) [last, since] = [now, at];
-      return at - since >= pace.restSec && !now.includes('"serves":false');
+      const web = replicas.filter((one) => one.environment === environment && one.service === "web");
+      const isUpdating = new Set(web.map(({ release, version }) => `${release} ${version}`)).size > 1;
+      return at - since >= pace.restSec && !isUpdating && !now.includes('"serves":false');
     });
     this.requireRecords(environment);
   }
