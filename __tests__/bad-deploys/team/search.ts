@@ -347,10 +347,14 @@ export class Search {
   }
 
   private async statusesOf(environment: Environment): Promise<string> {
-    const answers = await Promise.all(
-      this.visitors.map((visitor) => this.ground.visit(environment, visitor)),
-    );
-    return answers.map(({ status }) => status).join(" ");
+    const visits = () => this.visitors.map((visitor) => this.ground.visit(environment, visitor));
+    let statuses: number[] = [];
+    // On a busy computer, a request may time out.
+    await this.wait(this.pace.graceSec, async () => {
+      statuses = (await Promise.all(visits())).map(({ status }) => status);
+      return !statuses.includes(0);
+    });
+    return statuses.join(" ");
   }
 
   private async requireUnchanged(
