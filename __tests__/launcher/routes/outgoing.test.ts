@@ -40,7 +40,7 @@ it("a route that returns with its service gets the guards of another service tha
   await installRoutes(host, "web", lineOf("web", { routes: [] }));
   await installRoutes(host, "front", lineOf("front", { routes: [{ ...SHOP, login: "hash" }] }));
 
-  await returnRoutes(host, "web", { routes: [{ ...SHOP, certificate: "none" }] });
+  await returnRoutes(host, "web", { routes: [{ host: "shop.example", path: "/", certificate: "none" }] });
 
   expect(routeLines(host).map((line) => line.includes("hash"))).toEqual([true, true]);
 });
