@@ -10,7 +10,8 @@ import { installRoutes, routeLines } from "../../../machines/launcher/routes/ser
 import { offerRoutes, returnRoutes, takeRoutes } from "../../../machines/launcher/routes/versions";
 import { routed, RoutedHost } from "./routed-host";
 
-const [SHOP, ADMIN] = ["/", "/admin"].map((path) => ({ host: "shop.example", path }));
+const SHOP = { host: "shop.example", path: "/" };
+const ADMIN = { ...SHOP, path: "/admin" };
 const PORT = { protocol: "tcp", port: 5432, cidrs: ["0.0.0.0/0"] };
 const lineOf = (name: string, served: object): string => `${name} ${JSON.stringify(served)}`;
 const OLD = lineOf("web", { routes: [SHOP, ADMIN], ports: [PORT] });
