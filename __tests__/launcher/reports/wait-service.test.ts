@@ -415,6 +415,19 @@ describe("the report of wait-service", () => {
     );
   });
 
+  it("has only the newest failed check if no attempt has written anything", async () => {
+    const log = (code: number) =>
+      `W1123 01:57:48.870725  1401 health_checker.cpp:283] HTTP health check failed: code ${code}\n`;
+    host.mesos.tasks = async () => ({
+      completed_tasks: [10, 20].map((timestamp) =>
+        attempt(`F${timestamp}`, [{ state: "TASK_FAILED", timestamp }]),
+      ),
+    });
+    serveFiles(host, { "F10/stderr": log(500), "F20/stderr": log(503) });
+
+    expect((await report()).match(/failed: code \d+/g)).toEqual(["failed: code 503"]);
+  });
+
   it("has the agents' free resources if the task was never launched, and why it waits for its volumes", async () => {
     record(host, TASK, { decision: { wait: "no agent has its volumes" } });
     agents(

@@ -149,6 +149,7 @@ async function written(
   attempts: readonly Attempt[],
 ): Promise<string[]> {
   const report: string[] = [];
+  let check: string | undefined;
   for (const attempt of attempts.toReversed()) {
     let hasWritten = false;
     for (const stream of STREAMS) {
@@ -157,9 +158,11 @@ async function written(
       hasWritten = true;
       report.push(...part(`end of what ${replica} wrote to its ${STREAM_NAMES[stream]}:`, lines));
     }
-    const errors = fileOf(host, view, attempt, "stderr");
-    const check = await errors?.failedCheck((await errors.size()) ?? 0);
-    if (check !== undefined) report.push(...part(`last failed health check of ${replica}:`, [check]));
+    if (check === undefined) {
+      const errors = fileOf(host, view, attempt, "stderr");
+      check = await errors?.failedCheck((await errors.size()) ?? 0);
+      if (check !== undefined) report.push(...part(`last failed health check of ${replica}:`, [check]));
+    }
     if (hasWritten) return report;
   }
   return [...report, `${replica} has written nothing`];
