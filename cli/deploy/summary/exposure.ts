@@ -97,11 +97,14 @@ function itemsOf(summary: ClusterSummary, changes: readonly Change[], tasks: Tas
     const more = gain ? `, NOW ALSO for ${gain.map(({ text }) => text).join(", ")}` : "";
     const detail = `${wayText(one.way)}: ${one.visitors}${more}`;
     const guard = `with ${PASSWORD}`;
-    const loss = (had: boolean) => (had && !one.visitors.includes(guard) ? `, NO LONGER ${guard}` : "");
-    if (same.has(one) || !isInState(name))
-      return edit ? item(name, edit, detail + loss(hasLivePassword(one.way as Way, live))) : [];
+    const loss = (had?: boolean) => (had && !one.visitors.includes(guard) ? `, NO LONGER ${guard}` : "");
+    const hasPassword = hasLivePassword(one.way as Way, live);
+    if (same.has(one) || !isInState(name)) return edit ? item(name, edit, detail + loss(hasPassword)) : [];
     const old = take(left, one.key);
     if (old === undefined) return item(name, "add", detail);
+    // After a rollback, the record describes routes that have never served.
+    if (hasPassword !== undefined && hasPassword !== old.includes(guard))
+      return item(name, "change", detail + loss(hasPassword));
     const note = losesRouteCidrs(one, old, open, before) ? `; ${KEPT_CIDRS}` : "";
     return item(name, "change", `${detail}${loss(old.includes(guard))}; was ${old}${note}`);
   });

@@ -28,10 +28,11 @@ export function liveRoutes({ name: cluster, sharedWays }: ClusterSummary, tasks:
     }));
 }
 
-/** Whether the route of a way has a password now. */
-export function hasLivePassword({ requests }: Way, live: readonly LiveRoute[]): boolean {
+/** Whether the route of a way has a password now. Undefined if the masters have reported no such route. */
+export function hasLivePassword({ requests }: Way, live: readonly LiveRoute[]): boolean | undefined {
   const name = requests && routeKey(requests);
-  return live.some((one) => one.guards.hasPassword && routeKey(one.requests) === name);
+  const same = live.filter((one) => routeKey(one.requests) === name);
+  return same.length === 0 ? undefined : same.some(({ guards }) => guards.hasPassword);
 }
 
 /** For each way, the removed routes whose requests it gets without their guards. */

@@ -252,6 +252,16 @@ describe("with the masters' declarations", () => {
     ]);
   });
 
+  test("a password that a failed deploy has dropped still counts as live", async () => {
+    const [live, declared] = [web({ password: "yes" }), web({ cidrs: [OFFICE] })];
+    const { answers } = await planned(live, declared);
+    const plan = planOf(program({ tasks: web({}) }), program({ tasks: declared }));
+
+    expect(itemsOf({ ...plan, answers }, "exposure")).toEqual([
+      `change web: ${SITE}: open to ${OFFICE}, NO LONGER with a password`,
+    ]);
+  });
+
   test("a mistyped path is a new route, and leaves the old one unguarded", async () => {
     expect(itemsOf(await planned(web({}, ADMIN), web({}, { ...ADMIN, path: "/admn" })), "exposure")).toEqual([
       `change web: ${SITE}: ${EVERYONE}, except a.example.com/admn (has a password), ${GAIN}; ${WAS}`,
