@@ -247,5 +247,7 @@ export interface FailureReport {
 export interface Aftermath {
   /** Whether this master starts the previous version. It does not if the service was stopped, removed or deployed again meanwhile. */
   readonly startsPrevious: boolean;
+  /** Set if the failed version has other routes or published ports than the previous one. */
+  readonly undoesRoutes?: true;
   readonly others: readonly Fate[];
 }

@@ -5,6 +5,7 @@ import { noteFailure } from "../commands/images/note-failure";
 import { isChangedAfter } from "../commands/services/wanted";
 import { readService } from "../model/declared";
 import { readArchive } from "../model/task-files";
+import { awaitingRoutes } from "../routes/versions";
 import { undoDeploy } from "./application";
 import { readUpdate, writeUpdate } from "./records";
 import { previousVersion, returnTo, rollbackObstacle } from "./rollback";
@@ -72,5 +73,6 @@ export async function followFailure(
   const obstacle = verdict?.kind === "stays" ? verdict.obstacle : undefined;
   const others =
     application && (await undoDeploy(context, application.name, name, application.deploy, obstacle));
-  return { startsPrevious, others: others ?? [] };
+  const undoesRoutes = startsPrevious && awaitingRoutes(context).includes(name);
+  return { startsPrevious, ...(undoesRoutes && { undoesRoutes }), others: others ?? [] };
 }

@@ -99,8 +99,13 @@ export class UpdateStep {
       if (name === this.name) await this.undoUploads();
     } else if (this.application !== undefined)
       this.tell(name, "it has no version to roll back to, so a replica that fails stays down");
-    const { startsPrevious, others } = await this.spread(name, { ...verdict, version });
+    const { startsPrevious, undoesRoutes, others } = await this.spread(name, { ...verdict, version });
     if (startsPrevious) await this.reportReturn(service);
+    if (undoesRoutes)
+      this.tell(
+        name,
+        "the previous routes and ports serve, but any new password, new limit or narrower cidrs of this deploy stay",
+      );
     return this.reportFates(
       name,
       others.filter((one) => one.name !== name || !startsPrevious),
@@ -133,7 +138,7 @@ export class UpdateStep {
   private async spread(
     name: string,
     verdict?: Verdict,
-  ): Promise<{ startsPrevious: boolean; others: Fate[] }> {
+  ): Promise<{ startsPrevious: boolean; undoesRoutes: boolean; others: Fate[] }> {
     const { application } = this;
     const waits = verdict?.kind === "returns" && verdict.version !== undefined;
     const answers = await this.launchers.each({ waits }, "report-failure", { name, application, verdict });
@@ -146,6 +151,7 @@ export class UpdateStep {
       );
     return {
       startsPrevious: answers.some(({ result }) => result?.startsPrevious),
+      undoesRoutes: answers.some(({ result }) => result?.undoesRoutes),
       others: [...(verdict?.others ?? []), ...answers.flatMap(({ result }) => result?.others ?? [])],
     };
   }
