@@ -67,6 +67,19 @@ it("a version that crashes takes neither the guard nor the port of the old one",
     expect([story.running, routeOf(story)]).toEqual([["web-1:good-0", "web-2:good-0"], CLOSED]);
   }));
 
+it.each([
+  [CLOSED, true],
+  [OPEN, false],
+])("whether a failed deploy of %j says which routes serve: %s", (route, says) =>
+  withWeb(OPEN, async (story) => {
+    const service = installation(story, "web", "crashing-1", route);
+
+    const { text } = await story.runStep((launchers) => startService(launchers, service));
+
+    expect(text.includes("the previous routes and ports serve")).toBe(says);
+  }),
+);
+
 it("a stricter guard applies at once, and stays after a rollback until a deploy drops it", () =>
   withWeb(OPEN, async (story) => {
     await install(story, "crashing-1", CLOSED);
