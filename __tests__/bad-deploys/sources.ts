@@ -21,7 +21,7 @@ export interface Sources {
   readonly dataFolders?: Readonly<Record<string, string>>;
   readonly mistake?: Mistake;
   /** Whether a service that crashes keeps the default of `startTimeoutSec`, which costs over a minute. */
-  readonly isPatient?: boolean;
+  readonly hasDefaultTimeout?: boolean;
 }
 
 /** The mistakes with which a service crashes. */
@@ -95,8 +95,9 @@ function composeFile({ setting, web, store, volume, mistake }: Sources): object 
   };
 }
 
-function propsOf({ web, mistake, isPatient, dataFolders }: Sources): object {
-  const limit = (role: string) => (mistake?.endsWith(role) && !isPatient ? { startTimeoutSec: 10 } : {});
+function propsOf({ web, mistake, hasDefaultTimeout, dataFolders }: Sources): object {
+  const limit = (role: string) =>
+    mistake?.endsWith(role) && !hasDefaultTimeout ? { startTimeoutSec: 10 } : {};
   const services = { [web]: { routes: [{ port: 8080 }], ...limit("web") }, worker: limit("worker") };
   return { services, dataFolders };
 }

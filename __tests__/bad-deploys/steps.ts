@@ -45,7 +45,7 @@ export const KNOWN_CASES: readonly Step[] = Object.entries<Step[1]>({
     await user.recover("correct");
   },
   "a deploy gives up on a version that keeps crashing": async (user) => {
-    expect(await user.fail("a bug in web", { isPatient: true })).toContain("times in a row");
+    expect(await user.fail("a bug in web", { hasDefaultTimeout: true })).toContain("times in a row");
     await user.recover("revert");
   },
   "the server's files outlive their local copy": (user) => user.borrowFiles(),

@@ -31,7 +31,7 @@ const SWITCH_SEC = 30;
 
 const ROLES = ["web", "worker"] as const;
 
-interface Circumstances extends Pick<Sources, "isPatient"> {
+interface Circumstances extends Pick<Sources, "hasDefaultTimeout"> {
   /** Number of the line of output at which Ctrl-C is pressed. */
   readonly interruptAt?: number;
 }
@@ -66,9 +66,12 @@ export class User {
   }
 
   /** Deploys the edits so far with a mistake, and returns the output. The deploy must fail. */
-  public async deployWith(mistake: Mistake, { interruptAt, isPatient }: Circumstances = {}): Promise<string> {
+  public async deployWith(
+    mistake: Mistake,
+    { interruptAt, hasDefaultTimeout }: Circumstances = {},
+  ): Promise<string> {
     if (mistake.startsWith("a bug")) this.edit("code");
-    this.write({ mistake, isPatient });
+    this.write({ mistake, hasDefaultTimeout });
     const { code, output } = await this.finish("deploy", interruptAt);
     this.failure = output;
     expect({ code }).toEqual({ code: 1 });
@@ -94,7 +97,7 @@ export class User {
   public async recover(how: "correct" | "revert"): Promise<void> {
     if (how === "revert") this.sources = this.deployed;
     else if (this.sources.mistake?.startsWith("a bug")) this.edit("code");
-    this.write({ mistake: undefined, isPatient: undefined });
+    this.write({ mistake: undefined, hasDefaultTimeout: undefined });
     await this.requireDeclared(await this.follow(this.failure));
   }
 

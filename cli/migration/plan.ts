@@ -158,7 +158,7 @@ function movedData(
   const refusals: string[] = [];
   for (const { old, now } of pairs) {
     if (now.data === undefined || before.some(({ task }) => task === old.name)) continue;
-    before.push({ ...liveData(old.name, dataIn(old.definition), now.data, after), isJob: old.isJob });
+    before.push({ ...liveData(old.name, dataIn(old.definition), now.data), isJob: old.isJob });
     try {
       refuseUnset(dataIn(old.definition), now.data);
     } catch (error) {

@@ -11,7 +11,12 @@ import {
   type ServiceData,
 } from "../../lib/contracts/data-losses";
 import { databaseOf } from "../../lib/contracts/database-images";
-import { refuseVersions, versionChanges, versionWarnings } from "../../lib/contracts/database-versions";
+import {
+  refuseVersions,
+  type VersionChange,
+  versionChanges,
+  versionWarnings,
+} from "../../lib/contracts/database-versions";
 import { isManifestOf, latestManifests, type Manifest, asWord } from "../../lib/contracts/manifest-format";
 import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/requests";
 import type { Owner } from "../../lib/contracts/requests/deploys";
@@ -67,7 +72,7 @@ export async function withManifests(
     if (spec === undefined) continue;
     if (isDeployed(now.task)) refuseUnset(spec, now);
     if (running.some(({ task }) => task === now.task)) continue;
-    const data = { ...liveData(now.task, spec, now, after), isJob };
+    const data = { ...liveData(now.task, spec, now), isJob };
     running.push({ ...data, database: databaseOf({ name: spec.image ?? "" }, data) });
   }
   return { before: [...before, ...running], after, earlier: [...earlier, ...kept] };
@@ -86,10 +91,7 @@ export function judgeData({ before, after, earlier }: DataRecords, isDeployed: I
  * @returns the warnings
  * @throws Error with the ways to go on, if data would be lost or unreadable
  */
-export function requireKeptData(
-  losses: readonly DataLoss[],
-  versions: Parameters<typeof refuseVersions>[0],
-): string[] {
+export function requireKeptData(losses: readonly DataLoss[], versions: readonly VersionChange[]): string[] {
   refuseVersions(versions);
   if (losses.length > 0) throw new Error(lossText(losses));
   return versionWarnings(versions);
@@ -121,31 +123,24 @@ export interface Deployed {
 }
 
 /** @throws Error if a live task has secrets whose values are missing now */
-export function refuseUnset({ secrets = {} }: Deployed, now: ServiceData | undefined): void {
-  const names = Object.keys(secrets).filter((name) => now?.unset?.includes(name));
-  if (now !== undefined && names.length > 0)
-    throw new Error(missingVariablesText(now.task, names.join(", ")));
+export function refuseUnset({ secrets = {} }: Deployed, now: ServiceData): void {
+  const names = Object.keys(secrets).filter((name) => now.unset?.includes(name));
+  if (names.length > 0) throw new Error(missingVariablesText(now.task, names.join(", ")));
 }
 
-/** A spec does not name its image's `VOLUME`. So it has those of its new version, or after a renaming perhaps those of any service. */
-export function liveData(
-  task: string,
-  { volumes = [], container }: Deployed,
-  now: ServiceData | undefined,
-  all: readonly ServiceData[],
-): ServiceData {
+/** A spec does not name its image's `VOLUME`. So it has those of its new version. */
+export function liveData(task: string, { volumes = [], container }: Deployed, now: ServiceData): ServiceData {
   const mounts = volumes.map(({ path, folder, subPath = "", isReadOnly = false }): DataMount => {
     return { path, kind: "volume", volume: basename(folder), folder: subPath, isReadOnly };
   });
   const store = mounts.find(({ path }) => path === IMAGE_VOLUMES_PATH);
-  const alike = now === undefined ? all.filter(() => store !== undefined) : [now];
-  const others = [...(container?.mounts ?? []).map(({ path }) => path), ...(now?.otherPaths ?? [])];
+  const others = [...(container?.mounts ?? []).map(({ path }) => path), ...(now.otherPaths ?? [])];
   return {
     task,
     mounts: mounts.filter((one) => one !== store),
     store: store && { ...store, path: "", kind: "image" },
-    imagePaths: alike.flatMap(({ imagePaths }) => imagePaths),
-    isUnread: alike.some(({ isUnread }) => isUnread),
+    imagePaths: now.imagePaths,
+    isUnread: Boolean(now.isUnread),
     otherPaths: others.filter((path) => !mounts.some((one) => one.path === path)),
   };
 }

@@ -10,7 +10,7 @@ import {
 } from "./exposure";
 import { shortList } from "./exposure-text";
 import { bitsOf, containedIn } from "./networks";
-import { covers, overlap } from "./route-paths";
+import { covers, matchingHosts, overlap } from "./route-paths";
 import { routeKey } from "./router";
 
 /** A route, which may be no longer declared. */
@@ -44,7 +44,7 @@ export function remarksOn(
 /** The routes that get the requests of another one if that is removed, and that lack some of its guards, such as `a password`. */
 export function heirsOf(route: Route, ways: readonly Way[]): { way: Way; lost: string }[] {
   const { host, path } = route.requests;
-  const hosts = [...new Set([host, host?.replace(/^[^.]+/, "*"), undefined])];
+  const hosts = matchingHosts(host);
   const rank = (requests: Requests) => hosts.indexOf(requests.host);
   // The routers try them in this order.
   const next = ways

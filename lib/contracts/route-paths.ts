@@ -1,8 +1,13 @@
-/** Sets of paths, as a route takes them and as its task gets them. */
+/** The hosts and sets of paths that a route takes, and the paths as its task gets them. */
 import type { Requests } from "./exposure";
 
 /** A path, and how it is compared. */
 export type Paths = Pick<Requests, "path" | "pathMatch">;
+
+/** The hosts whose routes may take a request, in the order in which the routers try them. `undefined` is any host. */
+export function matchingHosts(host: string | undefined): (string | undefined)[] {
+  return [...new Set([host, host?.replace(/^[^.]+/, "*"), undefined])];
+}
 
 /** Whether one set has all paths of another. Case does not count, as many applications ignore it. */
 export function covers(outer: Paths, inner: Paths): boolean {

@@ -58,9 +58,13 @@ export class Knowledge {
   private lastGood = FIRST;
   private count = 1;
 
-  public edit({ edits = [], dice, isPatient }: Pick<Move, "edits" | "dice" | "isPatient">): void {
+  public edit({
+    edits = [],
+    dice,
+    hasDefaultTimeout,
+  }: Pick<Move, "edits" | "dice" | "hasDefaultTimeout">): void {
     for (const edit of edits) this.sources = this.edited(edit, dice);
-    if (edits.includes("crash")) this.sources = { ...this.sources, isPatient };
+    if (edits.includes("crash")) this.sources = { ...this.sources, hasDefaultTimeout };
   }
 
   /** Notes the start of a command. Whatever its result, it may have had its effect. */

@@ -22,7 +22,7 @@ export interface Move {
   readonly edits?: readonly Edit[];
   /** The details of those edits. */
   readonly dice?: { readonly password: (typeof PASSWORDS)[number] | undefined; readonly isInCode: boolean };
-  readonly isPatient?: boolean;
+  readonly hasDefaultTimeout?: boolean;
   readonly mishap?: Moment & { readonly kind: Mishap };
 }
 
@@ -42,7 +42,7 @@ export interface Mix {
   /** The chance that a deploy or a destroy is a job that gets cancelled, beyond its usual mishaps. */
   readonly cancels?: number;
   /** The chance that a version which crashes gets the default time to start. */
-  readonly patience: number;
+  readonly defaultTimeoutChance: number;
   /** The longest time for which the container of `run` stays. */
   readonly longestRunSec: number;
   readonly longestPauseSec: number;
@@ -157,7 +157,7 @@ export class Moves {
     }
   }
 
-  private edits(): Pick<Move, "edits" | "dice" | "isPatient"> {
+  private edits(): Pick<Move, "edits" | "dice" | "hasDefaultTimeout"> {
     const { random } = this;
     const chances = { code: 0.5, setting: 0.2, port: 0.2, password: 0.4, networks: 0.3, crash: 0.3 };
     const edits = (Object.keys(chances) as (keyof typeof chances)[]).filter((one) =>
@@ -167,7 +167,7 @@ export class Moves {
     return {
       edits: [...mended, ...edits],
       dice: { password: random.pick([undefined, undefined, ...PASSWORDS]), isInCode: random.chance(0.6) },
-      isPatient: random.chance(this.mix.patience),
+      hasDefaultTimeout: random.chance(this.mix.defaultTimeoutChance),
     };
   }
 

@@ -30,7 +30,7 @@ export interface Sources {
   /** The place of a mistake with which web crashes. */
   readonly crash?: "code" | "variable";
   /** Whether a version that crashes keeps the default of `startTimeoutSec`. */
-  readonly isPatient?: boolean;
+  readonly hasDefaultTimeout?: boolean;
 }
 
 export const FIRST: Sources = { release: 1, version: 1, port: 8080, password: "first" };
@@ -97,7 +97,7 @@ export function createSources(root: string, busybox: Buffer): void {
 }
 
 export function writeSources(root: string, person: Person, environment: Environment, sources: Sources): void {
-  const { release, version, port, password, isPrivate, crash, isPatient } = sources;
+  const { release, version, port, password, isPrivate, crash, hasDefaultTimeout } = sources;
   const write = (file: string, text: string) => fs.writeFileSync(join(root, person, environment, file), text);
   const mark = `${basename(root)} ${environment}`;
   const common = (own: number) => ({
@@ -121,7 +121,7 @@ export function writeSources(root: string, person: Person, environment: Environm
     },
   };
   const route = { host: hostOf(environment), port, cidrs: isPrivate ? [OFFICE] : undefined };
-  const startTimeoutSec = crash && !isPatient ? 10 : undefined;
+  const startTimeoutSec = crash && !hasDefaultTimeout ? 10 : undefined;
   write("compose.yaml", stringify({ services, volumes: { data: {} } }));
   write("props.json", JSON.stringify({ route, password, startTimeoutSec }));
   write("web/app/version", `${version} ${crash === "code"}\n`);

@@ -31,7 +31,7 @@ export const PACE: Pace = {
   destroys: 1,
   // Only here do the masters keep a copy of the state that such a job loses.
   cancels: 0.15,
-  patience: 0,
+  defaultTimeoutChance: 0,
   longestRunSec: 20,
   longestPauseSec: 3,
   visitSec: 2,

@@ -130,7 +130,7 @@ afterEach(() => {
 
 describe("restore", () => {
   it("is refused before any stop while a colleague's one-off container runs", async () => {
-    // The run waits for its turn at the offers.
+    // The run waits in the queue for offers.
     hosts.m2.files.makeFolder(hosts.m2.paths.run, 0o755);
     await hosts.m2.files.lock(offersLock(hosts.m2.paths), 0);
     const end = new AbortController();

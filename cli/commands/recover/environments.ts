@@ -6,6 +6,7 @@ import { volumesIn } from "../../../client/cluster/volumes/deployed-volumes";
 import { projectEnvironments } from "../../../client/stacks/stack-files";
 import { COMMAND } from "../../../client/terminal/print";
 import { surveyVolumes } from "./hosts";
+import { isLost } from "./losses";
 
 /** Lines that name each lost volume of an environment, with its commands. Only the states in this folder know their volumes. */
 export async function environmentAdvice(project: string, cluster: DeployedCluster): Promise<string[]> {
@@ -20,9 +21,7 @@ export async function environmentAdvice(project: string, cluster: DeployedCluste
     // Their host may have another address now.
     const volumes = cluster.agents.flatMap((host) => own.map((volume) => ({ ...volume, host })));
     const { contents } = await surveyVolumes({ ...cluster, volumes });
-    const lost = own.flatMap(({ name }) =>
-      ["missing", "blocked"].includes(contents.get(name) ?? "") ? name : [],
-    );
+    const lost = own.flatMap(({ name }) => (isLost(contents.get(name)) ? name : []));
     const recover = `npx ${COMMAND} recover --stack ${stack}`;
     if (lost.length === 0)
       lines.push(

@@ -12,6 +12,9 @@ import { storedMachines } from "../../../lib/contracts/step-access";
 /** The folder of a volume on its host. No task can use a `blocked` one until it gets data. */
 export type Content = "data" | "empty" | "blocked" | "missing";
 
+export const isLost = (content: Content | undefined): boolean =>
+  content === "missing" || content === "blocked";
+
 /** A host as the last deploy has left it in the state. */
 export interface RecordedHost {
   readonly name: string;
@@ -111,7 +114,7 @@ function lossesOfGuest(
     throw new Error(
       `${blank.join(", ")} must be set up first; run recover for production, and then for this environment`,
     );
-  const lost = volumes.filter(({ name }) => ["missing", "blocked"].includes(contents.get(name) ?? ""));
+  const lost = volumes.filter(({ name }) => isLost(contents.get(name)));
   const recorded = state.filter(({ planned }) => inputOf(planned.change.before).hosts).map(recordedHost);
   const gone = recorded.filter(({ id }) => ![...instanceIds.values()].includes(id));
   return { blank, gone, left: [], lost, adopted: lost };

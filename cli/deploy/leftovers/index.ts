@@ -2,6 +2,7 @@
 import { asRoot } from "../../../client/cluster/as-root";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
+import { resultsOf } from "../../../client/cluster/launcher/masters";
 import type { ClusterOutput } from "../../../client/cluster/outputs/cluster-outputs";
 import { newSignature } from "../../../client/cluster/releases/checkout";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
@@ -151,10 +152,10 @@ async function taskClaims(cluster: DeployedCluster): Promise<Claims["tasks"]> {
   const answers = await masters.each("claims", {});
   // Until its next deploy, a master has a launcher that lists only the claims on installed tasks.
   if (answers.some(({ error }) => error?.code === "bad-request"))
-    return claimsIn((await masters.each("declarations", {})).flatMap(({ result }) => result ?? []));
+    return claimsIn(resultsOf(await masters.each("declarations", {})).flat());
   if (answers.every(({ error }) => error !== undefined && error.code !== "no-launcher"))
     throw new Error(answers.map(({ host, error }) => `${host}: ${error?.message}`).join("; "));
-  return answers.flatMap(({ result }) => result ?? []);
+  return resultsOf(answers).flat();
 }
 
 function claimsIn(declarations: readonly Declaration[]): Claims["tasks"] {

@@ -20,7 +20,7 @@ const CONFLICTS: readonly (readonly [Kinds, Kinds])[] = [
 ];
 
 /** These often run unattended. */
-const PATIENT: Kinds = ["deploy", "job", "backup"];
+const UNATTENDED: Kinds = ["deploy", "job", "backup"];
 
 export function conflicts(one: Operation, other: Operation): boolean {
   if (one.id !== undefined && one.id === other.id) return false;
@@ -33,5 +33,5 @@ export function conflicts(one: Operation, other: Operation): boolean {
 
 /** Whether an operation waits for a conflicting one. If not, it is refused. */
 export function waitsFor({ kind }: Operation, running: Operation): boolean {
-  return PATIENT.includes(kind) || running.kind === "backup";
+  return UNATTENDED.includes(kind) || running.kind === "backup";
 }

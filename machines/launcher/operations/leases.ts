@@ -11,14 +11,14 @@ import { conflicts, waitsFor } from "./conflicts";
 /** A lease lapses only if the process of its request is killed. Otherwise it ends with the request. */
 const [RENEWAL_SEC, LEASE_SEC] = [1, 10];
 
-export interface Claim extends Operation {
+export interface LeaseRequest extends Operation {
   /** The services or volumes that messages name. @default `names` */
   readonly subjects?: readonly string[];
   /** Whether the lease also ends when the client has gone, although its request goes on. */
   readonly endsWithClient?: boolean;
 }
 
-interface Lease extends Claim {
+interface Lease extends LeaseRequest {
   readonly renewedAt: number;
 }
 
@@ -29,11 +29,15 @@ const folderOf = ({ paths }: Host): string => `${paths.run}/operations`;
  *
  * @throws Refusal that names the other operation, if one conflicts and this one does not wait for it
  */
-export async function withLease<T>(context: Context, claim: Claim, work: () => Promise<T>): Promise<T> {
+export async function withLease<T>(
+  context: Context,
+  lease: LeaseRequest,
+  work: () => Promise<T>,
+): Promise<T> {
   const { clock, files } = context;
   const file = `${folderOf(context)}/${randomUUID()}.json`;
-  const write = (): void => files.write(file, JSON.stringify({ ...claim, renewedAt: clock.now() }));
-  const findRival = (): Lease | undefined => leasesBeside(context, file).find((one) => conflicts(claim, one));
+  const write = (): void => files.write(file, JSON.stringify({ ...lease, renewedAt: clock.now() }));
+  const findRival = (): Lease | undefined => leasesBeside(context, file).find((one) => conflicts(lease, one));
   files.makeFolder(folderOf(context), 0o755);
   let said: string | undefined;
   for (;;) {
@@ -42,7 +46,7 @@ export async function withLease<T>(context: Context, claim: Claim, work: () => P
     if (rival === undefined) break;
     files.remove(file);
     const text = operationText(rival, rival.subjects ?? rival.names);
-    if (!waitsFor(claim, rival))
+    if (!waitsFor(lease, rival))
       throw new Refusal("busy", `${text} is running; wait until it has ended, and run this command again`);
     if (text !== said) context.log(`waiting for ${text}`, "operation");
     said = text;
@@ -52,7 +56,7 @@ export async function withLease<T>(context: Context, claim: Claim, work: () => P
     cancel = clock.after(RENEWAL_SEC, renew);
     // An error in a timer would end the launcher's process.
     attempt(write);
-    if (claim.endsWithClient) void context.pause(0).then((isOpen) => isOpen || attempt(end));
+    if (lease.endsWithClient) void context.pause(0).then((isOpen) => isOpen || attempt(end));
   };
   let cancel = clock.after(RENEWAL_SEC, renew);
   const end = (): void => (cancel(), files.remove(file));

@@ -9,7 +9,7 @@ import { jobNames, readJobDefinition } from "../jobs/job-files";
 import { readDefinition, readServices } from "../model/declared";
 import { listedMounts } from "../model/volume-use";
 import { readLive } from "../releases/history-file";
-import { type Claim, withLease } from "./leases";
+import { type LeaseRequest, withLease } from "./leases";
 
 /** The command waits for this at its end. */
 const POLL_SEC = 0.1;
@@ -36,7 +36,7 @@ function usersOf(host: Host, volumes: readonly string[]): string[] {
 
 type Step = Partial<Pick<ParamsOf<"install-service">, "name" | "by" | "upload">>;
 
-const deploy = ({ name, by, upload }: Step): Claim | undefined =>
+const deploy = ({ name, by, upload }: Step): LeaseRequest | undefined =>
   name === undefined
     ? undefined
     : {
@@ -46,24 +46,25 @@ const deploy = ({ name, by, upload }: Step): Claim | undefined =>
         volumes: upload?.spec?.volumes?.map(({ folder }) => basename(folder)),
       };
 
-const CLAIMS: { readonly [Name in RequestName]?: (params: ParamsOf<Name>, host: Host) => Claim | undefined } =
-  {
-    "begin-step": deploy,
-    "install-service": deploy,
-    "install-job": deploy,
-    "release-service": deploy,
-    "await-update": ({ name }, host) => ({
-      kind: "deploy",
-      person: readLive(host)?.tasks.find((one) => one.name === name)?.person,
-      names: [name],
-      endsWithClient: true,
-    }),
-    "ask-run": ({ name }) => ({ kind: "job", names: [name] }),
-    "await-run": ({ name, person }) => ({ kind: "job", person, names: [name] }),
-    resume: ({ name, isOfOperation }) => (isOfOperation ? undefined : { kind: "start", names: [name] }),
-    "run-once": (run) =>
-      "service" in run ? { kind: "run", person: run.person, names: [run.service.service] } : undefined,
-  };
+const LEASES: {
+  readonly [Name in RequestName]?: (params: ParamsOf<Name>, host: Host) => LeaseRequest | undefined;
+} = {
+  "begin-step": deploy,
+  "install-service": deploy,
+  "install-job": deploy,
+  "release-service": deploy,
+  "await-update": ({ name }, host) => ({
+    kind: "deploy",
+    person: readLive(host)?.tasks.find((one) => one.name === name)?.person,
+    names: [name],
+    endsWithClient: true,
+  }),
+  "ask-run": ({ name }) => ({ kind: "job", names: [name] }),
+  "await-run": ({ name, person }) => ({ kind: "job", person, names: [name] }),
+  resume: ({ name, isOfOperation }) => (isOfOperation ? undefined : { kind: "start", names: [name] }),
+  "run-once": (run) =>
+    "service" in run ? { kind: "run", person: run.person, names: [run.service.service] } : undefined,
+};
 
 /** Runs a request, under a lease if it needs one. @param id of the operation to which it belongs */
 export function leased<T>(
@@ -71,6 +72,6 @@ export function leased<T>(
   { request, params, id }: { readonly request: string; readonly params: never; readonly id?: string },
   run: () => Promise<T>,
 ): Promise<T> {
-  const claim = CLAIMS[request as RequestName]?.(params, context);
-  return claim === undefined ? run() : withLease(context, { ...claim, id }, run);
+  const lease = LEASES[request as RequestName]?.(params, context);
+  return lease === undefined ? run() : withLease(context, { ...lease, id }, run);
 }

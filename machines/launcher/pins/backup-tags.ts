@@ -12,14 +12,16 @@ export function withImageTags(host: Host, job: string, definition: TaskInfo): Ta
   const [script, folder] = command?.arguments ?? [];
   if (command === undefined || !script?.endsWith("/back-up-volume")) return definition;
   const stackOf = (name: string) => readClaims(host, name)[0]?.id;
+  const stack = stackOf(job);
   const pins = [...readServices(host).keys(), ...jobNames(host)].flatMap((name) => {
     const current = currentOf(host, name)?.definition;
     const pin = pinOf(host, name, current);
     const mounts = current?.spec?.volumes?.some((volume) => volume.folder === folder);
-    return pin && (mounts || stackOf(name) === stackOf(job)) ? { ...pin, name } : [];
+    return pin && (mounts || stackOf(name) === stack) ? { ...pin, name } : [];
   });
-  if (imageTags(pins).length === 0) return definition;
-  const variable = { name: IMAGE_TAGS_VARIABLE, value: imageTags(pins).join() };
+  const tags = imageTags(pins);
+  if (tags.length === 0) return definition;
+  const variable = { name: IMAGE_TAGS_VARIABLE, value: tags.join() };
   const variables = [...(command.environment?.variables ?? []), variable];
   return { ...definition, command: { ...command, environment: { variables } } };
 }

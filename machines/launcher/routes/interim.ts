@@ -5,7 +5,7 @@
 import { admittedBy, NOBODY } from "../../../lib/contracts/exposure";
 import { isGuarded } from "../../../lib/contracts/guarded-paths";
 import { commonNetworks, containedIn } from "../../../lib/contracts/networks";
-import { covers, toTask } from "../../../lib/contracts/route-paths";
+import { covers, matchingHosts, toTask } from "../../../lib/contracts/route-paths";
 import { MOST_LIMITS, portKey, routeKey } from "../../../lib/contracts/router";
 import type { DeclaredPort, DeclaredRoute, ServiceRoutes } from "../../runtime/feed/route-tables";
 import { networksOf, type RouterSettings } from "../../runtime/router/routes";
@@ -52,8 +52,7 @@ function routesAt(routes: readonly DeclaredRoute[]): (host?: string) => Declared
     routes.toSorted((one, other) => other.path.length - one.path.length),
     ({ host }) => host,
   );
-  return (host) =>
-    [...new Set([host, host?.replace(/^[^.]+/, "*"), undefined])].flatMap((one) => byHost.get(one) ?? []);
+  return (host) => matchingHosts(host).flatMap((one) => byHost.get(one) ?? []);
 }
 
 function partOf(route: DeclaredRoute, host: string | undefined, paths: DeclaredRoute): DeclaredRoute {

@@ -63,7 +63,8 @@ export async function offerRoutes(
   version = wantedVersion(host, name),
   replaces = false,
 ): Promise<void> {
-  const [next, rivals] = [parseRouting(line) ?? {}, rivalsFor(host, name, parseRouting(line))];
+  const next: Routes = parseRouting(line) ?? {};
+  const rivals = rivalsFor(host, name, next);
   const isSame = (line ?? "") === (host.files.read(routesFile(host, name))?.trimEnd() ?? "");
   await followRoutes(host, line);
   if (rivals.length === 0 && (!replaces || isSame)) {
@@ -130,9 +131,9 @@ export function takenRoutes(host: Host, except: readonly string[]): string[] {
   return routedNames(host)
     .filter((name) => !except.includes(name))
     .map((name) => {
-      const { routes = [], ...served } = servedRoutes(host, name);
-      const kept = new Set(keysOf(wantedRoutes(host, name)));
-      const own = { ...served, routes: routes.filter(({ isInterim }) => !isInterim) };
+      const served = servedRoutes(host, name);
+      const kept = new Set(keysOf(awaitedRoutes(host, name) ?? served));
+      const own = { ...served, routes: served.routes?.filter(({ isInterim }) => !isInterim) };
       return routingLine(
         name,
         only(own, (key) => kept.has(key)),

@@ -7,10 +7,10 @@ import type { Host, Store } from "../../runtime/system/ports";
 /** The last update of a service. Its definitions contain secrets. */
 export interface ServiceUpdate {
   readonly generation: number;
+  /** The routes and published ports of the version that it has replaced. */
+  readonly routes?: Partial<ServiceRoutes>;
   /** The definitions that it has replaced. In an application, they stay until all services are updated. */
   readonly before: readonly TaskInfo[];
-  /** The routes and published ports of that version. */
-  readonly routes?: Partial<ServiceRoutes>;
   /** Whether this master has lost some of them. The rest still guard the data, but it returns only to a version from another master. */
   readonly isPart?: true;
   /** Whether this master has seen those serve. If not, it returns to them only after the leader, which the deploy may have reached first. */

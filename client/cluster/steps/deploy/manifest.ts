@@ -78,18 +78,16 @@ async function check(
   [...warnings, ...moves].forEach(warn);
 }
 
-/** @param read gives the records in the state */
 export async function keepManifest(
   launchers: Launchers,
   { owner, record, only }: DeployStepInputs["keep-manifest"],
-  read = storedRecords,
 ): Promise<void> {
   // An environment uses production's launcher, which may be too old for manifests. The state then decides alone.
   const answers = await launchers
     .all("manifests", {})
     .catch((error: LauncherError) => (error.code === "bad-request" ? undefined : Promise.reject(error)));
   if (answers === undefined) return;
-  const { earlier, before, after } = await read(record);
+  const { earlier, before, after } = await storedRecords(record);
   const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
   await launchers.all("keep-manifest", { manifest: nextManifest(answers.flat(), owner, entries) });
 }
