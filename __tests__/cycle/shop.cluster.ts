@@ -83,7 +83,7 @@ async function loadTest(seconds = 5): Promise<Ended> {
 const LOAD_TEST = "load-test http://203.0.113.8 --duration 5";
 
 /** Stops a service, or starts it again, and does not wait until it runs. */
-async function control(verb: "pause" | "resume", service: string): Promise<void> {
+async function control(verb: "stop" | "start", service: string): Promise<void> {
   const master = project.account.machines().find(({ name }) => name.includes("master"));
   const script = `/opt/cdktf-mesos/launcher/bin/api ${verb} name=${service}`;
   const result = await project.account.machine(master?.id ?? "")?.run(["/bin/bash", "-c", script]);
@@ -138,9 +138,9 @@ describe("the shop of a rehearsal", () => {
   });
 
   it("is unhealthy without catalogue-db, and shows the cause", async () => {
-    await control("pause", "catalogue-db");
+    await control("stop", "catalogue-db");
     const [health, load] = [await sockShop("health", "--timeout", "0"), await loadTest()];
-    await control("resume", "catalogue-db");
+    await control("start", "catalogue-db");
 
     expect(health).toMatchObject({ code: 1 });
     expect(told(health)).toEqual(
@@ -167,9 +167,9 @@ describe("the shop of a rehearsal", () => {
     const run = (rate: string, duration: string) =>
       sockShop("load-test", "--on-cluster", "--rate", rate, "--duration", duration);
     const well = await run("10", "4");
-    await control("pause", "payment");
+    await control("stop", "payment");
     const sick = await run("9", "2");
-    await control("resume", "payment");
+    await control("start", "payment");
     const absent = await sockShop("load-test", "--on-cluster", "--image", "weaveworksdemos/absent:1");
 
     // the first of its socks are too expensive
@@ -212,8 +212,8 @@ describe("the shop of a rehearsal", () => {
     const user = () =>
       project.account.placements().find(({ task }) => /^user-\d+-\d+$/.test(task))?.framework;
     const before = user();
-    await control("pause", "user-db");
-    await control("resume", "user-db");
+    await control("stop", "user-db");
+    await control("start", "user-db");
 
     expect(await eventually(() => ![undefined, before].includes(user()), 60_000)).toBe(true);
     expect(await sockShop("health")).toMatchObject({ code: 0 });

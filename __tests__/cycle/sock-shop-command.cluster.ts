@@ -510,7 +510,7 @@ describe("the command sock-shop", () => {
     });
     const calls = readFileSync(join(folder, "calls"), "utf8");
     expect(calls).toContain("ubuntu@192.0.2.1 ");
-    expect(readFileSync(join(folder, "requests"), "utf8")).toContain('pause {"name":"carts"}');
+    expect(readFileSync(join(folder, "requests"), "utf8")).toContain('stop {"name":"carts"}');
   });
 
   it("logs reports a master that was not reached", () => {
@@ -605,7 +605,7 @@ esac
     [["console"], "-N -D", 255, 2],
     [["logs", "carts", "--follow"], "service-log", 1, 2],
     [["logs", "carts"], "service-log", 1, 2],
-    [["stop", "carts"], "pause", 1, 2],
+    [["stop", "carts"], "stop", 1, 2],
     [["ssh", "agent-1", "false"], "false", 1, 1],
   ])("for %j, if %j exits with %d, exits with %d", (args, words, code, status) => {
     expect(sockShop(failing(words, code), ...args)).toMatchObject({

@@ -109,9 +109,9 @@ const maintenance = (time: number): TrafficRule => ({ kind: "maintenance", targe
       await ask("scale", { numbers: { web: 1 }, time: 1_900_000_000, by: { id: "scale" } });
       await ask("add-traffic-rules", { rules: [maintenance(host.clock.now())] });
       await record("stop");
-      await ask("pause", { name: "web" });
+      await ask("stop", { name: "web" });
 
-      expect(readService(host, "web")).toMatchObject({ isPaused: true, scale: { replicas: 1 } });
+      expect(readService(host, "web")).toMatchObject({ isStopped: true, scale: { replicas: 1 } });
       expect(readRules(host)).toMatchObject([{ kind: "maintenance" }]);
       expect(readHistory(host).releases.map(({ id }) => id)).toEqual(["first", "scale", "stop"]);
     });
@@ -125,7 +125,7 @@ const maintenance = (time: number): TrafficRule => ({ kind: "maintenance", targe
       await expect(ask("scale", { numbers: { web: 4 }, time: 1_900_000_000 })).rejects.toThrow(
         /^ENOSPC.*\nA disk is full.*stop SERVICE/,
       );
-      await ask("pause", { name: "web" });
+      await ask("stop", { name: "web" });
       expect(spares()).toBeLessThan(all);
 
       await makeRoom();

@@ -9,7 +9,7 @@ import { bash } from "./running-task";
 
 const RUNNING = { image: "weaveworksdemos/catalogue:0.3.5", command: ["/bin/sleep", "infinity"] };
 const NOTHING = "0 to add, 0 to change, 0 to destroy";
-const STOP_WEB = "/opt/cdktf-mesos/launcher/bin/api pause name=web";
+const STOP_WEB = "/opt/cdktf-mesos/launcher/bin/api stop name=web";
 const TELL = `printf 'GET / HTTP/1.1\\r\\nHost: x\\r\\n\\r\\n' | /opt/cdktf-mesos/launcher/bin/tell-status`;
 
 describeTerraform("a check of services", () => {

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { declaredReplicas, hasCompleted, isStopped, replicasOf } from "../../client/cluster/replicas";
-import { becomesHealthy, resume } from "../../client/cluster/service-control";
+import { becomesHealthy, startService } from "../../client/cluster/service-control";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
 import { COMMAND, print } from "../../client/terminal/print";
@@ -20,7 +20,7 @@ async function start(cluster: DeployedCluster, typed: readonly string[]): Promis
   if (services.length === 0) print("no service is stopped");
   else await recordChange(cluster, { action: "start", names: services });
   // all at once, because one may need another to become healthy
-  for (const service of services) await resume(cluster, service);
+  for (const service of services) await startService(cluster, service);
   for (const service of services) {
     if (!(await becomesHealthy(cluster, service))) continue;
     if ((await replicasOf(cluster, service)).every(hasCompleted))

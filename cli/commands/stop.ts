@@ -50,7 +50,7 @@ async function inOrder(cluster: DeployedCluster, typed: readonly string[]): Prom
 
 /** Stops a service on all masters, and reports the result. */
 export async function stop(cluster: DeployedCluster, service: string): Promise<void> {
-  const { missed } = await mastersOf(cluster).all("pause", { name: service });
+  const { missed } = await mastersOf(cluster).all("stop", { name: service });
   print(`${service} is stopped`);
   warnOfMissed(missed, service);
 }

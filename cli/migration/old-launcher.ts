@@ -1,5 +1,6 @@
 /** Answers requests by the scripts of a launcher of an earlier release. It knows only those of the commands that work before a migration. */
 import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/requests";
+import { withFormerFields } from "../../lib/contracts/requests/former-names";
 import type { BackupCommand } from "../../lib/contracts/requests/reports";
 import type { ReplicaStatus } from "../../lib/contracts/requests/status";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
@@ -36,10 +37,10 @@ const SCRIPTS: Scripts = {
     const hasJobs = `sudo ls ${LAUNCHER_DIRECTORY}/jobs 2>/dev/null | grep -q '[.]job$'`;
     return parsed(await run(`if ${hasJobs}; then ${launcherScript("job-status")}; else echo '[]'; fi`));
   },
-  declarations: async (run) => parsed(await run(launcherScript("list-declarations"))),
+  declarations: async (run) => withFormerFields(parsed(await run(launcherScript("list-declarations")))),
   pins: async (run) => parsed(await run(launcherScript("list-pins"))),
-  pause: async (run, { name }) => void (await run(launcherScript("pause-service", shellWord(name)))),
-  resume: async (run, { name }) => void (await run(launcherScript("resume-service", shellWord(name)))),
+  stop: async (run, { name }) => void (await run(launcherScript("pause-service", shellWord(name)))),
+  start: async (run, { name }) => void (await run(launcherScript("resume-service", shellWord(name)))),
   async "await-service"(run, { name, limitSec }) {
     const wait = launcherScript("wait-service", shellWord(name), `${limitSec}`);
     const lines = linesOf(await run(`${wait} 2>&1; echo; echo $?`));

@@ -3,7 +3,7 @@ import { print, progress } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { mastersOf } from "./launcher";
 import { declaredReplicas, hasCompleted, replicasOf, replicaName, type ReplicaStatus } from "./replicas";
-import { becomesHealthy, resume } from "./service-control";
+import { becomesHealthy, startService } from "./service-control";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
@@ -22,7 +22,7 @@ export async function restartReplicas(
   latest: readonly ReplicaStatus[],
 ): Promise<readonly ReplicaStatus[] | undefined> {
   const wasStopped = tasks.every((one) => one.unit === "inactive" && one.mesos.length === 0);
-  await resume(cluster, service, true);
+  await startService(cluster, service, true);
   for (const replica of new Set(tasks.map(replicaName))) {
     const own = tasks.filter((one) => replicaName(one) === replica);
     // It has just started. To end it now would run a one-time step twice.

@@ -10,8 +10,12 @@ const HEALTHY_SEC = 900;
 /**
  * Lets every master run a service again. One that cannot be reached is only reported, because the others can run it.
  */
-export async function resume(cluster: DeployedCluster, service: string, isRestart?: true): Promise<void> {
-  const { missed } = await mastersOf(cluster).all("resume", { name: service, isRestart });
+export async function startService(
+  cluster: DeployedCluster,
+  service: string,
+  isRestart?: true,
+): Promise<void> {
+  const { missed } = await mastersOf(cluster).all("start", { name: service, isRestart });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}`);
 }
 

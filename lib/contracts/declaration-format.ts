@@ -17,8 +17,8 @@ export interface Declaration {
   /** The image that it has now. After a pull or a rollback, that is not the declared one. */
   readonly image?: string;
   /** Whether it was stopped, and by which operation if not by hand. */
-  readonly isPaused: boolean;
-  readonly pausedFor?: Cause;
+  readonly isStopped: boolean;
+  readonly stoppedFor?: Cause;
   readonly policy?: Policy;
   /** The stacks that have a claim on it; see `machines/launcher/commands/owners.ts`. */
   readonly owners?: readonly Claim[];

@@ -23,7 +23,7 @@ export interface HandOver {
   readonly hash: string;
   /** The digest of its tag, as from `pinWord`. */
   readonly pin?: string;
-  /** Only present if it is stopped: since when, in seconds since 1970. */
+  /** Only present if it is stopped: since when, in seconds since 1970. Stored records have this name for `stoppedAt`. */
   readonly pausedAt?: number;
   /** Only present if a deploy has removed it, and it serves until one succeeds: the stack that has had it. */
   readonly outgoingFrom?: Owner;

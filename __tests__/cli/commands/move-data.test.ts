@@ -3,7 +3,7 @@ import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import { askJobs } from "../../../client/cluster/jobs";
 import { askReplicas } from "../../../client/cluster/replicas";
 import { startVolumeData, switchData, unpack } from "../../../client/cluster/volumes/volume-data";
-import { pause } from "../../../client/cluster/volumes/volume-users";
+import { stopForOperation } from "../../../client/cluster/volumes/volume-users";
 import { command } from "../../../cli/commands/move-data";
 import type { DataLoss } from "../../../lib/contracts/data-losses";
 import { hasDataRecord, lostData } from "../../../cli/deploy/kept-data";
@@ -84,7 +84,7 @@ async function moveData(losses: readonly DataLoss[], changes: readonly object[] 
     db.folders[`${name}/${options?.subPath}`] = packed;
     return true;
   });
-  jest.mocked(pause).mockImplementation(async (_, name) => {
+  jest.mocked(stopForOperation).mockImplementation(async (_, name) => {
     rule("a service stops only once its data is in the volume", Object.keys(db.folders).length > 0);
     db.isStopped = name === "db";
   });

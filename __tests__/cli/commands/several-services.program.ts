@@ -68,7 +68,7 @@ beforeAll(() => {
       declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
       service-log*'["blog-db"],"lines":10'*) event '${JSON.stringify({ source: "blog-db-1 stdout", lines: Array.from({ length: 10 }, (_, index) => `${index + 1} | x`) })}' ;;
       hold-starts*) sleep 0.2; echo HELD >>calls; event '"held"' ;;
-      pause*) echo PAUSED >>calls ;;`)}
+      stop*) echo STOPPED >>calls ;;`)}
     case $* in
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
       *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
@@ -188,9 +188,9 @@ describe("kill", () => {
 
     expect(
       readFileSync(join(directory, "calls"), "utf8")
-        .match(/HELD|192\.0\.2\.7|PAUSED/g)
+        .match(/HELD|192\.0\.2\.7|STOPPED/g)
         ?.join(" "),
-    ).toMatch(/^HELD (192\S+ )+PAUSED$/);
+    ).toMatch(/^HELD (192\S+ )+STOPPED$/);
   });
 
   it.each([
@@ -202,7 +202,7 @@ describe("kill", () => {
   ])("%j exits with %d, and stops %j", (args, code, stopped, message) => {
     const { status, asked, stderr } = run("kill", ...args);
 
-    expect([status, asked("pause"), stderr]).toEqual([code, stopped, expect.stringContaining(message)]);
+    expect([status, asked("stop"), stderr]).toEqual([code, stopped, expect.stringContaining(message)]);
   });
 });
 
@@ -224,14 +224,14 @@ describe("stop and start", () => {
   it.each([[[]], [["web", "misspelt"]]])("stop %j stops nothing", (names) => {
     const { status, asked } = run("stop", ...names);
 
-    expect([status, asked("pause")]).toEqual([2, []]);
+    expect([status, asked("stop")]).toEqual([2, []]);
   });
 
   it("stop accepts several services", () => {
-    expect(run("stop", "web", "db").asked("pause")).toEqual(["blog-web", "blog-db"]);
+    expect(run("stop", "web", "db").asked("stop")).toEqual(["blog-web", "blog-db"]);
   });
 
   it("start takes the stopped services if none is named", () => {
-    expect(run("start").asked("resume")).toEqual(["blog-mail"]);
+    expect(run("start").asked("start")).toEqual(["blog-mail"]);
   });
 });

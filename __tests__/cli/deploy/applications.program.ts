@@ -80,7 +80,7 @@ it("takes all changes of the application, and none of the other", async () => {
   mockDeployed = new Map(
     [...services, ...jobs].map(({ name, spec }) => [
       name,
-      { name, spec, image: spec.image, isJob: name.endsWith("job"), generation: 1, isPaused: false },
+      { name, spec, image: spec.image, isJob: name.endsWith("job"), generation: 1, isStopped: false },
     ]),
   );
   const template = program("new");

@@ -92,8 +92,8 @@ const callsOf = <Name extends StepName>({ plan = {}, template }: DeployPlan, nam
 
 const apply = async () => expect(await project.stack("test").apply("test.plan")).toMatchObject({ code: 0 });
 
-const declare = (name: string, isPaused: boolean, isJob = false) =>
-  mockDeployed.set(`shop-${name}`, { name: `shop-${name}`, generation: 1, isPaused, isJob });
+const declare = (name: string, isStopped: boolean, isJob = false) =>
+  mockDeployed.set(`shop-${name}`, { name: `shop-${name}`, generation: 1, isStopped, isJob });
 
 let first: Template;
 

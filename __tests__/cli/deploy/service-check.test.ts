@@ -106,7 +106,7 @@ test.each<[string, Story, number]>([
 });
 
 test("a service that a restore has stopped is named with that cause", async () => {
-  await master.request("pause", { name: "web", cause: { kind: "restore", person: "alice" } });
+  await master.request("stop", { name: "web", cause: { kind: "restore", person: "alice" } });
 
   expect(await check(() => [answerOf(master, {})])).toEqual({
     ...QUIET,
@@ -115,7 +115,7 @@ test("a service that a restore has stopped is named with that cause", async () =
 });
 
 test("a stopped service is named", async () => {
-  await master.request("pause", { name: "web" });
+  await master.request("stop", { name: "web" });
 
   expect(await check(() => [answerOf(master, {})])).toEqual({
     ...QUIET,

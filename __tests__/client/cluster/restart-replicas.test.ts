@@ -1,6 +1,6 @@
 import { declaredReplicas, replicasOf } from "../../../client/cluster/replicas";
 import { restartReplicas } from "../../../client/cluster/restart-replicas";
-import { becomesHealthy, resume } from "../../../client/cluster/service-control";
+import { becomesHealthy, startService } from "../../../client/cluster/service-control";
 import { answerRequests } from "../../support/fake-launcher";
 
 jest.mock("../../../client/cluster/launcher/sessions");
@@ -27,6 +27,6 @@ it.each([
 
   await restartReplicas({ masters: ["m"] } as never, "step", tasks, tasks);
 
-  expect(jest.mocked(resume).mock.calls).toEqual([[expect.anything(), "step", true]]);
+  expect(jest.mocked(startService).mock.calls).toEqual([[expect.anything(), "step", true]]);
   expect(requests).toEqual(Array(ends).fill("restart-replica"));
 });

@@ -36,8 +36,8 @@ it("stops all jobs and services of a volume, waits for their end, and starts the
     return "";
   });
   answerRequests((request, { name }) => {
-    if (request === "pause") running.delete(name as string);
-    if (request === "resume") running.add(name as string);
+    if (request === "stop") running.delete(name as string);
+    if (request === "start") running.add(name as string);
     if (running.has("import") && running.size < ALL.size)
       throw new Error("a job must not run without its services");
   });
@@ -58,7 +58,7 @@ it.each([
 ] as const)("a master that answers a start with %s is taken for a new one: %s", async (code, isNew) => {
   jest.mocked(askJobs).mockResolvedValue({ jobs: [] });
   answerRequests((request, _, host) => {
-    if (request === "resume") throw new LauncherError(host, code, "no");
+    if (request === "start") throw new LauncherError(host, code, "no");
   });
   jest.mocked(onHost).mockResolvedValue({ host: "m", status: 127, stdout: "", stderr: "" });
   const started = startUsers({ masters: ["m"] } as unknown as DeployedCluster, ["web"], []);

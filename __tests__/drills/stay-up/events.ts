@@ -252,13 +252,13 @@ export const SERVICE_EVENTS: readonly Row[] = [
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       const leader = cluster.nodes.leader as string;
-      await cluster.onMasters("api pause name=web");
+      await cluster.onMasters("api stop name=web");
       await cluster.staysAway("web", async () => {
         await cluster.nodes.cutPower(leader);
         await cluster.nodes.powerOn(leader);
         await eventually(() => cluster.nodes.state.agents.length === 3, 60_000);
       });
-      await cluster.onMasters("api resume name=web");
+      await cluster.onMasters("api start name=web");
       await cluster.task("web");
     },
   },
@@ -268,7 +268,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       for (const version of ["1", "2"]) {
-        await cluster.onMasters("api pause name=web");
+        await cluster.onMasters("api stop name=web");
         await cluster.mustDeploy({ ...WEB, version });
       }
     },
@@ -282,9 +282,9 @@ export const SERVICE_EVENTS: readonly Row[] = [
       expect((await cluster.deploy({ ...WEB, version: "2", fault: "fails" }, FAILING_SEC)).succeeded).toBe(
         false,
       );
-      await cluster.onMasters("api pause name=web");
+      await cluster.onMasters("api stop name=web");
       await cluster.staysAway("web", async () => undefined);
-      await cluster.onMasters("api resume name=web");
+      await cluster.onMasters("api start name=web");
       await cluster.task("web");
       await cluster.mustDeploy({ ...WEB, version: "3" });
     },
@@ -295,7 +295,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
-      await cluster.onMasters("api pause name=web");
+      await cluster.onMasters("api stop name=web");
       expect((await cluster.remove("web")).succeeded).toBe(true);
     },
   },

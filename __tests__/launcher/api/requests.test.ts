@@ -107,8 +107,8 @@ it("faults has the empty programs, and the agents that are behind", async () => 
 it.each([
   ["is-leading", { code: 0, stdout: "true\n" }],
   ['check-scale numbers={"web":1}', { code: 0, stdout: expect.stringContaining('"obstacles":[]') }],
-  ["resume name=db", { code: 1, stdout: "", stderr: expect.stringContaining("no definition") }],
-  ["resume db", { code: 2, stderr: expect.stringContaining("usage") }],
+  ["start name=db", { code: 1, stdout: "", stderr: expect.stringContaining("no definition") }],
+  ["start db", { code: 2, stderr: expect.stringContaining("usage") }],
 ])("bin/api %s sends one request", async (words, outcome) => {
   host.install(definitionOf(TASK));
 

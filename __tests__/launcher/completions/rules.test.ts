@@ -28,7 +28,7 @@ describe("an exit with 0", () => {
     ["of a new version without routes", { hasPrevious: true }, {}, true],
     ["of a new version with routes", { hasPrevious: true }, { isRouted: true }, false],
     ["of the version that is being replaced", { hasPrevious: true }, { isRouted: true, id: OTHER_ID }, true],
-    ["during a stop", { isPaused: true }, {}, false],
+    ["during a stop", { isStopped: true }, {}, false],
   ])("%s", (_, service, definition, expected) => {
     expect(completes({ ...SERVICE, ...service }, { ...DEFINITION, ...definition }, "F1", [TASK])).toBe(
       expected,

@@ -178,9 +178,9 @@ describe("the recorder of events", () => {
   it.each([
     ["web-1", true, "the service was stopped"],
     ["web-2", false, "the service has fewer replicas now"],
-  ])("knows from its files why a command has ended a task: %s", async (replica, isPaused, reason) => {
+  ])("knows from its files why a command has ended a task: %s", async (replica, isStopped, reason) => {
     host.install(definitionOf(`${replica}-20260101000000`));
-    if (isPaused) host.files.put(`${host.paths.tasks}/web.paused`, "");
+    if (isStopped) host.files.put(`${host.paths.tasks}/web.paused`, "");
     const removed = { state: "TASK_KILLED", reason: "REASON_FRAMEWORK_REMOVED" };
     host.mesos.tasks = async () => ({
       completed_tasks: [attempt("F-1", [{ state: "TASK_RUNNING" }, removed], removed)],

@@ -158,7 +158,7 @@ test("a task waits for the clients of its fixed address if another replica takes
 
 test.each([
   ["the time is up", () => host.pass(35)],
-  ["the service is stopped", () => ask("pause", { name: "web" })],
+  ["the service is stopped", () => ask("stop", { name: "web" })],
   [
     "the next task crashes",
     () => addTask(OLD, { state: "TASK_STARTING" }).then(() => host.update("new", "TASK_FAILED")),
@@ -174,7 +174,7 @@ test.each([
 
 test.each([
   ["crashes", async () => host.update("old", "TASK_FAILED")],
-  ["is stopped", () => ask("pause", { name: "web" })],
+  ["is stopped", () => ask("stop", { name: "web" })],
   ["is removed", () => run("stop-service", "web")],
 ])("no request waits for a service that %s", async (_, happen) => {
   await start();
@@ -187,6 +187,6 @@ test.each([
 test("a stop ends with the last request, also if the launcher's process is the first to end the task", async () => {
   await start();
 
-  expect(await secondsOf(() => ask("pause", { name: "web" }), 2, 0)).toBeLessThan(DRAIN_SEC);
+  expect(await secondsOf(() => ask("stop", { name: "web" }), 2, 0)).toBeLessThan(DRAIN_SEC);
   expect(host.tornDown).toContain("old");
 });

@@ -67,7 +67,7 @@ it("goes back past a version for which the builder made the same image", async (
 
 it("sets the image of a stopped service, which stays stopped", async () => {
   await deploy(1);
-  await master.request("pause", { name: "web" });
+  await master.request("stop", { name: "web" });
 
   expect(await setImage("web", 2)).toBeUndefined();
   expect(await list()).toEqual([`service ${imageOf(2)} ${SECOND} web ${imageOf(1)}`]);

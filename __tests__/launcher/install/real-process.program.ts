@@ -122,11 +122,11 @@ describe("the launcher on the oldest Node that it supports", () => {
     const params = { kind: "restore", person: "alice", names: ["web"] };
     holder.stdin.write(`${JSON.stringify({ id: 1, format: FORMAT, request: "hold-operation", params })}\n`);
     for await (const line of createInterface(holder.stdout)) if (line.includes('"held"')) break;
-    const refused = await run(`${root}/bin/api`, "resume", "name=web");
+    const refused = await run(`${root}/bin/api`, "start", "name=web");
     holder.stdin.end();
     await once(holder, "exit");
     expect(refused.stderr).toContain("a restore of web by alice is running");
-    expect(await run(`${root}/bin/api`, "resume", "name=web")).toMatchObject({ code: 0 });
+    expect(await run(`${root}/bin/api`, "start", "name=web")).toMatchObject({ code: 0 });
 
     const uninstall = requestCommand(
       "uninstall-launcher",

@@ -20,9 +20,9 @@ async function askRun(settings?: string, more?: Partial<TaskInfo>): Promise<void
 }
 
 it("holds back the runs of a job while it is stopped for a restore", async () => {
-  const change = (request: "pause" | "resume") => cluster.host.request(request, { name: "job" });
+  const change = (request: "stop" | "start") => cluster.host.request(request, { name: "job" });
   cluster.install("job");
-  await change("pause");
+  await change("stop");
   cluster.ask("job", ASKED);
   await cluster.pass(60);
   expect([cluster.started, cluster.launcher.hindrances]).toEqual([
@@ -30,7 +30,7 @@ it("holds back the runs of a job while it is stopped for a restore", async () =>
     [expect.stringContaining("is stopped")],
   ]);
 
-  await change("resume");
+  await change("start");
   cluster.launcher.reload("job");
   await cluster.pass(5);
   expect(cluster.started).toEqual([RUN]);

@@ -179,7 +179,7 @@ describe("restore", () => {
     const finish = await pausedRestore();
     const service = { service: "db", command: [], isHeld: true };
 
-    await expect(until(masters().all("resume", { name: "db" }))).rejects.toThrow(RESTORE);
+    await expect(until(masters().all("start", { name: "db" }))).rejects.toThrow(RESTORE);
     await expect(until(ask("m1", "run-once", { service }))).rejects.toThrow(RESTORE);
     expect(await until(attempt({ kind: "scale", names: ["web", "db"] }))).toContain(RESTORE);
     expect(await until(attempt({ kind: "scale", names: ["web"] }))).toBe("done");
@@ -193,7 +193,7 @@ describe("restore", () => {
   });
 
   it.each(["before", "meanwhile"])("leaves a service stopped that was stopped by hand %s", async (when) => {
-    const stop = () => until(masters().all("pause", { name: "worker" }));
+    const stop = () => until(masters().all("stop", { name: "worker" }));
     if (when === "before") await stop();
     const finish = await pausedRestore();
     if (when === "meanwhile") await stop();
@@ -215,11 +215,11 @@ describe("restore", () => {
   });
 
   it("can be repeated at once after a kill, and then starts what ran before the first", async () => {
-    await until(masters().all("pause", { name: "worker" }));
+    await until(masters().all("stop", { name: "worker" }));
     await until(
       operating(cluster, { kind: "restore", volumes: ["data"] }, async () => {
         for (const name of ["db", "worker"])
-          await masters().all("pause", { name, cause: { kind: "restore" } });
+          await masters().all("stop", { name, cause: { kind: "restore" } });
       }),
     );
     void ask("m1", "hold-operation", { kind: "restore", volumes: ["data"] }).catch(() => undefined);

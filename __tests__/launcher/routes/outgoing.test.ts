@@ -100,7 +100,7 @@ it("a service that was only created does not take the routes at its start", asyn
   host.install(definitionOf("front-1-20260101000000"));
   host.files.put(unstartedFile(host, "front"), lineOf("front", { routes: [SHOP] }));
 
-  await host.request("resume", { name: "front" });
+  await host.request("start", { name: "front" });
   expect(routeLines(host)).toEqual([OLD]);
 
   await host.request("end-outgoing", {});

@@ -3,7 +3,7 @@ import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
 import { markOutgoing } from "../../../machines/launcher/commands/services/outgoing";
 import { offerRoutes } from "../../../machines/launcher/routes/versions";
-import { stopService } from "../../../machines/launcher/commands/services/stop-service";
+import { removeTasksCommand } from "../../../machines/launcher/commands/services/remove-services";
 import type { Launcher } from "../../../machines/launcher/daemon/part";
 import type { TopicWriter } from "../../../machines/launcher/feed/broadcast";
 import { readService } from "../../../machines/launcher/model/declared";
@@ -164,7 +164,7 @@ describe("maintenance during a deploy", () => {
       ["web", "front"],
       ["front", "shop"],
     ] as const) {
-      await host.run("stop-service", stopService, [old]);
+      await host.run("stop-service", removeTasksCommand, [old]);
       await offerRoutes(host, next, lineOf(next, [""]));
     }
 

@@ -372,7 +372,7 @@ describe("an update", () => {
     });
 
     it.each<[string, () => Promise<unknown>, string]>([
-      ["stopped", () => master.request("pause", { name: "web" }), "web-1-20260101000000"],
+      ["stopped", () => master.request("stop", { name: "web" }), "web-1-20260101000000"],
       ["deployed again", () => master.deploy(THIRD, V3), `web-1-${THIRD}`],
       ["removed", () => master.command("stop-service", ["web"]), ""],
     ])("exits with 3 if the service was %s", async (how, change, wanted) => {

@@ -15,7 +15,7 @@ const create = (generation: string, version = "1") =>
 describe("install-service --no-start", () => {
   it("installs a stopped service, which the next deploy starts", async () => {
     expect(await create(FIRST)).toEqual(SILENT);
-    expect(readService(master, "web")).toMatchObject({ isPaused: true, wanted: [{ replica: "web-1" }] });
+    expect(readService(master, "web")).toMatchObject({ isStopped: true, wanted: [{ replica: "web-1" }] });
 
     await master.deploy(SECOND, uploaded());
 
@@ -49,7 +49,7 @@ describe("install-service --no-start", () => {
     await create(FIRST);
     master.put("web.unstarted", "web {}");
 
-    await master.request("resume", { name: "web" });
+    await master.request("start", { name: "web" });
 
     expect([master.read("web.routes"), master.read("web.unstarted")]).toEqual(["web {}\n", ""]);
   });

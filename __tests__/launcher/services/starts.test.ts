@@ -120,7 +120,7 @@ describe("a start", () => {
       () => host.executes[0]?.print("Subscribed with ID N-0"),
     ],
     [
-      "the service is paused",
+      "the service is stopped",
       () => (host.files.put(`${host.paths.tasks}/web.paused`, ""), host.client?.reload("web")),
     ],
   ])("is given up when %s", async (_, happen) => {
@@ -151,7 +151,7 @@ describe("a start", () => {
     expect([host.tornDown, host.started]).toEqual([["M-0"], [WEB, WEB]]);
   });
 
-  it("does not happen for a paused service, or while no master answers", async () => {
+  it("does not happen for a stopped service, or while no master answers", async () => {
     host.install(definitionOf(DB));
     host.files.put(`${host.paths.tasks}/db.paused`, "");
     host.state = undefined;

@@ -168,16 +168,16 @@ describe("stop-service", () => {
   });
 });
 
-describe("pause and resume", () => {
+describe("stop and start", () => {
   it("end the tasks of the service alone after the launcher knows, and start them again without a wait", async () => {
     const before = master.names();
     const seen: unknown[] = [];
     master.reloaded.push = () => seen.push([master.names().includes("web.paused"), master.tornDown.length]);
     for (const task of [NEW, ...ALIKE]) master.noteFailures(task);
 
-    await master.request("pause", { name: "web" });
+    await master.request("stop", { name: "web" });
     expect(master.tornDown).toEqual(["F-1", "F-2", "F-3"]);
-    await master.request("resume", { name: "web" });
+    await master.request("start", { name: "web" });
 
     expect(seen).toEqual([
       [true, 0],
@@ -196,12 +196,12 @@ describe("pause and resume", () => {
   ])("fail if it %s", async (message, arrange) => {
     arrange();
 
-    expect(await master.failure("pause", { name: "web" })).toBe(`web ${message}`);
+    expect(await master.failure("stop", { name: "web" })).toBe(`web ${message}`);
     expect(master.names()).toContain("web.paused");
   });
 
   it("leave no file for a service that is not here", async () => {
-    await master.request("pause", { name: "db" });
+    await master.request("stop", { name: "db" });
     expect(master.names()).not.toContain("db.paused");
   });
 });
@@ -233,7 +233,7 @@ describe("restart-replica", () => {
 
 /** The message with which a command or a request for one name fails; undefined if it succeeds. */
 async function failureOf(change: string, name: string): Promise<string | undefined> {
-  if (change === "pause" || change === "resume") return master.failure(change, { name });
+  if (change === "stop" || change === "start") return master.failure(change, { name });
   if (change === "restart-replica") return master.failure(change, { replica: name });
   const { code, stderr } = await master.command(change, [name]);
   return code === 0 ? undefined : stderr;
@@ -242,7 +242,7 @@ async function failureOf(change: string, name: string): Promise<string | undefin
 it.each([
   ["stop-task", OTHER],
   ["stop-service", "web"],
-  ["pause", "web"],
+  ["stop", "web"],
   ["restart-replica", "web-2"],
 ])("%s lets the routers leave a task before it ends", async (command, name) => {
   master.files.put(`${master.paths.routes}/lag`, "4\n");
@@ -256,7 +256,7 @@ it.each([
 });
 
 it.each([
-  ["resume", "db"],
+  ["start", "db"],
   ["restart-replica", "web-3"],
 ])("%s fails without a definition", async (command, name) => {
   expect(await failureOf(command, name)).toBe(`${name}: this master has no definition of it; deploy it`);
@@ -264,8 +264,8 @@ it.each([
 
 it.each([
   ["stop-service", "web"],
-  ["pause", "web"],
-  ["resume", "web"],
+  ["stop", "web"],
+  ["start", "web"],
   ["restart-replica", "web-1"],
 ])("%s waits for another change of the service, and refuses a bad name", async (command, name) => {
   master.files.locked.add(serviceLock(master.paths, "web"));

@@ -145,7 +145,7 @@ it("a deploy cannot succeed while an update is undone, and waits for no stopped 
     expect([...broken.said].join()).toContain("worker was rolled back");
 
     story.judge.allowFewer("worker", 0);
-    await story.master.request("pause", { name: "worker" });
+    await story.master.request("stop", { name: "worker" });
     const fixed = await new Deploy(story, { ...BROKEN, web: "good-2" }).start("web");
     expect(await fixed.end()).toBe(true);
   }));

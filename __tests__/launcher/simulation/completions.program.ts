@@ -29,8 +29,8 @@ it("a service that has completed is as declared on all masters, and outlasts reb
     expect((await onAll(story, "wait-service", "cache", "60")).map(({ code }) => code)).toEqual([0, 0, 0]);
     await story.reboot(story.master);
     await story.reboot(...story.masters);
-    await story.askAll("pause", { name: "cache" });
-    await story.askAll("resume", { name: "cache" });
+    await story.askAll("stop", { name: "cache" });
+    await story.askAll("start", { name: "cache" });
     await story.operator.deploy(ONCE, false);
 
     expect(await runs(story)).toEqual(["ending-0"]);
@@ -107,8 +107,8 @@ it("an exit counts that happens before the launcher has taken the task over", ()
 it("a server comes back after a stop and after a drain", () =>
   Story.play(async (story) => {
     await story.operator.deploy({ ...SERVER, update: "STOP_FIRST" }, false);
-    await story.askAll("pause", { name: "cache" });
-    await story.askAll("resume", { name: "cache" });
+    await story.askAll("stop", { name: "cache" });
+    await story.askAll("start", { name: "cache" });
     await story.world.sleep(60);
     await story.operator.replace(story.agentOf("cache-1"));
 

@@ -106,7 +106,7 @@ describe("a service that is stopped by hand", () => {
   it("runs its old version after a deploy that fails", () =>
     Story.play(async (story) => {
       await story.operator.deploy(GOOD, false);
-      await story.master.request("pause", { name: "cache" });
+      await story.master.request("stop", { name: "cache" });
       await deployCrashing(story, GOOD, 45);
       await story.world.sleep(20);
 
@@ -122,7 +122,7 @@ describe("a service that is stopped by hand", () => {
   ])("and %s is left with %s after a failure", (_, version, before, after) =>
     Story.play(async ({ operator, master, world }) => {
       await operator.deploy({ ...GOOD, ...before }, false);
-      await master.request("pause", { name: "cache" });
+      await master.request("stop", { name: "cache" });
       await operator.deploy({ ...GOOD, ...after, version: "crashing-1" }, false);
       await world.sleep(100);
 
@@ -140,10 +140,10 @@ describe("a service that is stopped by hand", () => {
       const start = world.time;
       await Promise.all([
         operator.deploy({ ...GOOD, version }, false, 600),
-        world.sleep(4).then(() => master.request("pause", { name: "cache" })),
+        world.sleep(4).then(() => master.request("stop", { name: "cache" })),
       ]);
       expect(world.time - start).toBeLessThan(30);
-      await master.request("resume", { name: "cache" });
+      await master.request("start", { name: "cache" });
       await world.sleep(200);
 
       expect(story.running).toEqual([`cache-1:${result}`]);

@@ -62,7 +62,7 @@ it("it also decides for a service that was stopped", () =>
   Story.play(async (story) => {
     const spec = { ...WEB, update: "STOP_FIRST" } as const;
     await update(story, spec);
-    await story.master.request("pause", { name: "web" });
+    await story.master.request("stop", { name: "web" });
 
     expect(await update(story, { ...spec, version: "sick-1" })).toMatchObject({ code: 1 });
   }));

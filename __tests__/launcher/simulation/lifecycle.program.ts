@@ -73,8 +73,7 @@ it.each([
         await story.world.sleep(PULL_SEC);
         expect(story.running).toHaveLength(count);
       }
-      for (const request of ["pause", "resume"] as const)
-        await story.master.request(request, { name: "web" });
+      for (const request of ["stop", "start"] as const) await story.master.request(request, { name: "web" });
       await story.world.sleep(20 + PULL_SEC);
 
       expect(story.running).toHaveLength(1);
@@ -86,7 +85,7 @@ it("any other service that takes a minute to shut down has ended when stop retur
     await story.operator.deploy(WEB, false);
     for (const executor of story.agentOf("web-1").executors.values()) executor.graceSec = () => 60;
 
-    expect(await story.master.request("pause", { name: "web" })).toMatchObject({ code: 0 });
+    expect(await story.master.request("stop", { name: "web" })).toMatchObject({ code: 0 });
     expect(story.running).toEqual([]);
   }));
 
@@ -110,7 +109,7 @@ describe("a Compose service that takes a minute to shut down", () => {
 
   it("has ended when stop returns", () =>
     play(async (story) => {
-      expect(await story.master.request("pause", { name: "web" })).toMatchObject({ code: 0 });
+      expect(await story.master.request("stop", { name: "web" })).toMatchObject({ code: 0 });
       expect(story.running).toEqual([]);
     }));
 

@@ -60,7 +60,7 @@ describe.each([1, 3])("after the replacement of one of %i masters", (masters) =>
   it("a stopped service stays stopped, until the next deploy of it", () =>
     Story.play(async (story) => {
       await story.operator.deploy(WEB, false);
-      await story.askAll("pause", { name: "web" });
+      await story.askAll("stop", { name: "web" });
       await replaceLeader(story);
 
       expect([await launchesAfterDeploy(story, WEB), story.running]).toEqual([1, []]);
@@ -87,7 +87,7 @@ describe.each([1, 3])("after the replacement of one of %i masters", (masters) =>
       const generation = story.operator.nextGeneration();
       await story.operator.installJob(REPORT, generation);
       await story.world.sleep(200);
-      await story.askAll("pause", { name: "report" });
+      await story.askAll("stop", { name: "report" });
       await story.world.sleep(60);
       const before = story.judge.tasks.map(({ id }) => id.id);
       await replaceLeader(story);
@@ -97,7 +97,7 @@ describe.each([1, 3])("after the replacement of one of %i masters", (masters) =>
       for (const { result } of await story.askAll("jobs", {}))
         expect(result).toMatchObject([{ last: { task: before.at(-1) } }]);
 
-      await story.askAll("resume", { name: "report" });
+      await story.askAll("start", { name: "report" });
       await story.world.sleep(5);
       expect(story.judge.tasks).toHaveLength(before.length + 1);
     }, masters));

@@ -39,7 +39,7 @@ it.each([
       expect(await runs(story)).toBe(count);
       await story.reboot(story.master);
       await story.reboot(...story.masters);
-      for (const request of ["pause", "resume"] as const) await story.askAll(request, { name: "step" });
+      for (const request of ["stop", "start"] as const) await story.askAll(request, { name: "step" });
       expect(await runs(story)).toBe(count);
       for (const master of story.masters) {
         expect(JSON.parse((await master.run("status", [])).stdout)).toMatchObject([{ unit: "failed" }]);
@@ -49,7 +49,7 @@ it.each([
         });
       }
 
-      await Promise.all(story.masters.map((master) => master.request("resume", { name: "step" })));
+      await Promise.all(story.masters.map((master) => master.request("start", { name: "step" })));
       expect(await runs(story)).toBe(2 * count);
     }, 3),
 );
@@ -58,9 +58,9 @@ it("a step that has failed and was stopped runs again at the first restart", () 
   Story.play(async (story) => {
     await story.operator.install(stepWith(0));
     expect(await runs(story)).toBe(1);
-    await story.askAll("pause", { name: "step" });
+    await story.askAll("stop", { name: "step" });
 
-    await story.askAll("resume", { name: "step", isRestart: true });
+    await story.askAll("start", { name: "step", isRestart: true });
 
     expect(await runs(story)).toBe(2);
   }, 3));

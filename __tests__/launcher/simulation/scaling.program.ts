@@ -65,7 +65,7 @@ test("on a full disk, only files of the reserve are needed to scale down and to 
 
     await scale(story, 1);
     expect(story.running).toEqual(replicas(1));
-    await story.askAll("pause", { name: NAME });
+    await story.askAll("stop", { name: NAME });
     await story.reboot(story.master);
     expect(story.running).toEqual([]);
   }));
@@ -98,7 +98,7 @@ test("start brings back a service that was scaled to 0", () =>
   Story.play(async (story) => {
     await deploy(story, FIXED);
     await scale(story, 0);
-    await story.master.request("resume", { name: NAME });
+    await story.master.request("start", { name: NAME });
     await story.world.sleep(30);
 
     expect(story.running).toEqual(replicas(2));

@@ -41,7 +41,7 @@ describe.each<[string, number, (story: Story) => unknown]>([
   it("and brings back no stopped service", () =>
     Story.play(async (story) => {
       await story.operator.deploy(WEB, false);
-      await missChange(story, "cache-1", () => story.master.request("pause", { name: "cache" }));
+      await missChange(story, "cache-1", () => story.master.request("stop", { name: "cache" }));
 
       expect(story.running).toEqual([]);
     }));
@@ -150,7 +150,7 @@ it.each<[string, ServiceSpec, string[]]>([
       judge.expectsCalm = true;
       if (spec.isChecked) for (const executor of executors) executor.falter(8);
       await world.sleep(30);
-      expect((await story.master.request("resume", { name: "cache" })).code).toBe(1);
+      expect((await story.master.request("start", { name: "cache" })).code).toBe(1);
       expect((await story.master.request("restart-replica", { replica: "cache-1" })).code).toBe(1);
       expect((await story.master.request("check-scale", { numbers: { cache: 1 } })).code).toBe(1);
       expect(story.running).toEqual(["cache-1:good-1"]);

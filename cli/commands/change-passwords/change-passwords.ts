@@ -21,7 +21,7 @@ import { providerSettings } from "../../../client/terraform/provider-settings";
 import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { announcement, type Change, conclusion } from "./messages";
-import { askWorkloads, installedReplicas, startWorkloads, stopMesos, stopWorkloads } from "./pause";
+import { askWorkloads, installedReplicas, startWorkloads, stopMesos, stopWorkloads } from "./workloads";
 import {
   changesMore,
   joinsWithout,

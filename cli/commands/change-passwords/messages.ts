@@ -1,7 +1,7 @@
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { COMMAND } from "../../../client/terminal/print";
 import { SECRETS_FILE } from "../../new-project/secrets";
-import type { Workloads } from "./pause";
+import type { Workloads } from "./workloads";
 
 /** The facts of a change of passwords that concern the user. */
 export interface Change extends Workloads {

@@ -16,7 +16,7 @@ import { type PlanScope, StackRunner } from "../../../client/terraform/stack-run
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../../client/cluster/volumes/volume-data";
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
-import { pause } from "../../../client/cluster/volumes/volume-users";
+import { stopForOperation } from "../../../client/cluster/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
@@ -167,7 +167,7 @@ async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<v
     }
     // rejects if the task has resumed meanwhile
     await Promise.race([hold.ended, Promise.resolve()]);
-    await pause(cluster, name);
+    await stopForOperation(cluster, name);
     hold.input.write("kill\n");
   } finally {
     clearInterval(alive);

@@ -10,7 +10,7 @@ import {
   type ReplicaStatus,
 } from "../../../client/cluster/replicas";
 import { jobNames } from "../../../client/cluster/jobs";
-import { becomesHealthy, resume } from "../../../client/cluster/service-control";
+import { becomesHealthy, startService } from "../../../client/cluster/service-control";
 import { COMMAND, progress, warn } from "../../../client/terminal/print";
 import type { Declared } from "../../deploy/declared-services";
 import { runJob } from "./run-job";
@@ -92,7 +92,7 @@ async function takeStep(
   if (isAwaited) return (!wasStopped && before.every(isHealthy)) || becomesHealthy(cluster, service);
   if (!wasStopped) return true;
   progress(`${service}: starting`);
-  await resume(cluster, service);
+  await startService(cluster, service);
   const deadline = Date.now() + START_SEC * 1000;
   for (;;) {
     const replicas = await replicasOf(cluster, service);

@@ -14,7 +14,7 @@ export function isIdle({ name, resource, version }: Job, tasks: Tasks, answers: 
   const declarations = answers.get(resource.cluster);
   if (declarations === undefined) return tasks.teardownOf(name, resource.cluster)?.before === undefined;
   const live = declarations.get(name);
-  if (live === undefined || live.isPaused) return true;
+  if (live === undefined || live.isStopped) return true;
   return live.isJob === true && version !== undefined && live.spec?.job?.schedule === undefined;
 }
 

@@ -49,8 +49,8 @@ export function findingOf(expected: Expected, answers: readonly MasterAnswer[]):
   const wrong = (text: string): Finding => ({ ...expected, problem: { kind: "definition", text } });
   if (isJob ? declarations !== undefined && declaration === undefined : replicas.length === 0)
     return wrong("the masters do not have it");
-  if (declaration?.isPaused ?? replicas.some(isStopped))
-    return { ...expected, isStopped: true, stoppedFor: declaration?.pausedFor };
+  if (declaration?.isStopped ?? replicas.some(isStopped))
+    return { ...expected, isStopped: true, stoppedFor: declaration?.stoppedFor };
 
   const image = declaration?.image ?? "";
   const deployed = declaration?.spec?.image ?? "";

@@ -46,13 +46,13 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
     ...(host === undefined ? [] : [`follows its volume to ${host}`]),
   ];
   const [before, after] = triggersOf(resource);
-  const resumption = before.unstarted
+  const startNote = before.unstarted
     ? "starts its schedule"
-    : `it was ${stoppedText(declaration?.pausedFor)}, and this deploy resumes it`;
+    : `it was ${stoppedText(declaration?.stoppedFor)}, and this deploy starts it`;
   const reasons = [
     ...moves,
     ...(comparison?.reasons ?? []),
-    ...(declaration?.isPaused && !after.unstarted ? [resumption] : []),
+    ...(declaration?.isStopped && !after.unstarted ? [startNote] : []),
   ];
   const detail = (outcome: string) => [reasons.join(", "), outcome].filter(Boolean).join("; ");
   const onlyMoves = comparison?.differs === "no" && moves.length > 0;

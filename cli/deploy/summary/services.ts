@@ -111,7 +111,7 @@ function effectOf(service: Task, tasks: Tasks): Effect {
   const teardown = tasks.teardownOf(name, resource.cluster);
   const [before, after] = triggersOf(resource);
   if (after.unstarted) return withoutStart(service, declaration, tasks);
-  if (before.unstarted && declaration?.isPaused) return start(service, tasks);
+  if (before.unstarted && declaration?.isStopped) return start(service, tasks);
   if (declaration?.isJob)
     return { action: "start", reasons: ["it was a job until now", firstReplicas(service)] };
   if (declaration === undefined && teardown?.before === undefined) return start(service, tasks);
@@ -123,7 +123,7 @@ function effectOf(service: Task, tasks: Tasks): Effect {
     };
   const comparison = declaration ? withMasters(service, declaration, tasks) : withState(service, tasks);
   const effect = update(service, comparison, arrival(declaration, teardown), declaration);
-  if (!declaration?.isPaused) return effect;
+  if (!declaration?.isStopped) return effect;
   const reasons = changesIn(effect);
   return { action: "start", reasons, outcome: "it is stopped, and this deploy starts it again" };
 }
@@ -139,7 +139,7 @@ function withoutStart(service: Task, declaration: Declaration | undefined, tasks
 /** The masters repeat an update that they have undone, although its resource stays. */
 function repetition(service: Task, tasks: Tasks): Effect | undefined {
   const declaration = tasks.declaredOn(service.resource.cluster)?.get(service.name);
-  if (!declaration?.isUndone || declaration.isPaused) return undefined;
+  if (!declaration?.isUndone || declaration.isStopped) return undefined;
   const comparison = withMasters(service, declaration, tasks);
   return update(service, comparison, ["the last deploy rolled it back"], declaration);
 }
@@ -261,7 +261,7 @@ function addFollowers(effects: Effects, tasks: Tasks): void {
     const isCertain = effects.get(service)?.action !== "may-restart";
     for (const [other, own] of followers.length === 0 ? [] : effects) {
       const isFollower = followers.includes(other.name) && other.resource.cluster === resource.cluster;
-      const isStopped = tasks.declaredOn(resource.cluster)?.get(other.name)?.isPaused;
+      const isStopped = tasks.declaredOn(resource.cluster)?.get(other.name)?.isStopped;
       if (!isFollower || isStopped || own?.action === "start") continue;
       const effect = following(own, name, isCertain);
       effects.set(other, effect);

@@ -1,6 +1,12 @@
 import { parsed } from "../../../lib/contracts/attempt";
+import type { Declaration } from "../../../lib/contracts/declaration-format";
 import { FORMAT } from "../../../lib/contracts/format";
 import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import {
+  FORMER_NAMES,
+  UNKNOWN_REQUEST,
+  withFormerFields,
+} from "../../../lib/contracts/requests/former-names";
 import type {
   CancelMessage,
   ErrorCode,
@@ -114,6 +120,27 @@ export class Session {
     params: ParamsOf<Name>,
     listeners: Listeners<Name> = {},
   ): Promise<ResultOf<Name>> {
+    const response = this.send(request, request, params, listeners).catch((error: Error) => {
+      const former = FORMER_NAMES[request];
+      if (former === undefined || !error.message.startsWith(UNKNOWN_REQUEST)) throw error;
+      return this.send(request, former, params, listeners);
+    });
+    if (request !== "declarations") return response;
+    return response.then((result) => withFormerFields(result as Declaration[]) as ResultOf<Name>);
+  }
+
+  /** Requests without an answer fail as `lost`. */
+  public close(): void {
+    this.channel.close();
+    this.fail(new LauncherError(this.host, "lost", "the session was closed"));
+  }
+
+  private send<Name extends RequestName>(
+    request: Name,
+    wireName: string,
+    params: ParamsOf<Name>,
+    listeners: Listeners<Name>,
+  ): Promise<ResultOf<Name>> {
     if (this.end !== undefined) return Promise.reject(this.end);
     const { signal, silenceSec } = listeners;
     const id = ++this.lastId;
@@ -127,7 +154,14 @@ export class Session {
       this.pending.set(id, { line: "", listeners, resolve, reject }),
     );
     this.channel.hold?.(true);
-    send({ id, format: FORMAT, request, params, silenceSec, operation: process.env[OPERATION_VARIABLE] });
+    send({
+      id,
+      format: FORMAT,
+      request: wireName,
+      params,
+      silenceSec,
+      operation: process.env[OPERATION_VARIABLE],
+    });
     const cancel = (): void => send({ id, cancel: true });
     if (signal?.aborted) cancel();
     signal?.addEventListener("abort", cancel);
@@ -136,12 +170,6 @@ export class Session {
       clearInterval(beat);
       signal?.removeEventListener("abort", cancel);
     });
-  }
-
-  /** Requests without an answer fail as `lost`. */
-  public close(): void {
-    this.channel.close();
-    this.fail(new LauncherError(this.host, "lost", "the session was closed"));
   }
 
   private receive(text: string): void {

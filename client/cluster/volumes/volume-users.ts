@@ -40,9 +40,9 @@ async function jobsOf(cluster: DeployedCluster, volumes: readonly DeployedVolume
 }
 
 /** @throws Error if a master cannot be reached, because it may start the service again */
-export async function pause(cluster: DeployedCluster, service: string): Promise<void> {
+export async function stopForOperation(cluster: DeployedCluster, service: string): Promise<void> {
   progress(`stopping ${service}`);
-  const { missed } = await mastersOf(cluster).all("pause", { name: service, cause: currentCause() });
+  const { missed } = await mastersOf(cluster).all("stop", { name: service, cause: currentCause() });
   if (missed.length === 0) return;
   throw new Error(
     `${service} must stop on all masters, but ${missed.join(", ")} cannot be reached; repair that first`,
@@ -58,7 +58,7 @@ export async function stopUsers(
 ): Promise<void> {
   for (const service of [...(await jobsOf(cluster, volumes)), ...services]) {
     signal?.throwIfAborted();
-    await pause(cluster, service);
+    await stopForOperation(cluster, service);
   }
   signal?.throwIfAborted();
   for (const { host, resource } of volumes) await volumeData(cluster, host, "await-end", resource);
@@ -79,7 +79,7 @@ export async function startUsers(
 }
 
 async function start(cluster: DeployedCluster, service: string): Promise<void> {
-  const answers = await mastersOf(cluster).each("resume", { name: service, isOfOperation: true });
+  const answers = await mastersOf(cluster).each("start", { name: service, isOfOperation: true });
   const isNew = ({ code }: LauncherError) => code === "not-installed" || code === "no-launcher";
   settled(
     answers.map((one) => (one.error && isNew(one.error) ? { host: one.host, result: undefined } : one)),

@@ -6,16 +6,16 @@ import type { Cause } from "./operations";
 /** Each goes to all masters. */
 export interface ByHandRequests {
   /**
-   * Stops every replica of a service, until `resume` or a deploy starts it. A reboot does not. It also ends the run of a job, and holds
+   * Stops every replica of a service, until `start` or a deploy starts it. A reboot does not. It also ends the run of a job, and holds
    * back the next ones. A stop by hand replaces that of an operation, which has a `cause`.
    */
-  pause: { params: { name: string; cause?: Cause }; result: undefined };
+  stop: { params: { name: string; cause?: Cause }; result: undefined };
   /**
-   * Starts a service again, after `pause`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due.
+   * Starts a service again, after `stop`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due.
    * Replicas of a stopped service that have failed for good start only with `isRestart`. With `isOfOperation`, it undoes only the stop
    * of an operation.
    */
-  resume: {
+  start: {
     params: { name: string; isRestart?: boolean; isOfOperation?: boolean };
     result: { staysStopped: true } | undefined;
   };

@@ -24,7 +24,7 @@ import { usage } from "../commands/reports/usage";
 import { volumeUses } from "../commands/reports/volume-uses";
 import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
 import { dropFormerLinks } from "../commands/services/amend-services";
-import { pauseService, restartReplica, resumeService } from "../commands/services/by-hand";
+import { stopService, restartReplica, startService } from "../commands/services/by-hand";
 import { installService } from "../commands/services/install-service";
 import { nextGeneration } from "../commands/services/next-generation";
 import { endOutgoing } from "../commands/services/outgoing";
@@ -79,10 +79,10 @@ export const HANDLERS: Handlers<Requests> = {
   "hand-over": handOver,
   "hold-operation": holdOperation,
   "hold-starts": holdStarts,
-  pause: pauseService,
+  stop: stopService,
   "relieve-agent": { run: (context, { address }) => relieveAgent(context, address) },
   "restart-replica": restartReplica,
-  resume: resumeService,
+  start: startService,
   "reuse-agent": { run: (context, { address }) => reuseAgent(context, address) },
   "run-once": runOnce,
   scale: scaleServices,

@@ -1,6 +1,7 @@
 import { FORMAT } from "../../../lib/contracts/format";
 import { withDiskAdvice } from "../../../lib/contracts/full-disk";
 import type { RequestName, Requests } from "../../../lib/contracts/requests";
+import { FORMER_NAMES, UNKNOWN_REQUEST } from "../../../lib/contracts/requests/former-names";
 import type {
   CancelMessage,
   LauncherMessage,
@@ -62,13 +63,14 @@ export class ApiSession implements Session {
     const { id } = message;
     const params = (message.params ?? {}) as never;
     try {
-      const handler = this.handlerOf(message);
+      const request = this.nameOf(message);
+      const handler = this.handlers[request] as Handler<RequestName>;
       if (this.peer.decline !== undefined && !handler.isHosted?.(this.host, params)) {
         this.isOpen = false;
         return this.peer.decline();
       }
       const context = this.contextOf(message);
-      const result = await leased(context, { request: message.request, params, id: message.operation }, () =>
+      const result = await leased(context, { request, params, id: message.operation }, () =>
         handler.run(context, params, (event) => this.send({ id, event })),
       );
       this.send({ id, result });
@@ -78,14 +80,12 @@ export class ApiSession implements Session {
     }
   }
 
-  private handlerOf({ format, request }: RequestMessage): Handler<RequestName> {
+  private nameOf({ format, request }: RequestMessage): RequestName {
     if (format !== FORMAT) throw new Refusal("other-format", FORMAT_REFUSAL);
-    if (Object.keys(this.handlers).includes(request))
-      return this.handlers[request as RequestName] as Handler<RequestName>;
-    throw new Refusal(
-      "bad-request",
-      `this launcher does not know the request ${JSON.stringify(request)}; deploy, to update it`,
-    );
+    const names = Object.keys(this.handlers) as RequestName[];
+    const name = names.find((one) => request === one || request === (FORMER_NAMES[one] ?? one));
+    if (name !== undefined) return name;
+    throw new Refusal("bad-request", `${UNKNOWN_REQUEST} ${JSON.stringify(request)}; deploy, to update it`);
   }
 
   private contextOf({ id, silenceSec = Infinity }: RequestMessage): Context {

@@ -15,13 +15,13 @@ import { isOwn, type Kind, otherOwner, type Owner, readClaims } from "./owners";
 import {
   awaitedRoutesFile,
   isJob,
-  pausedFile,
+  stoppedFile,
   previousFile,
   unstartedFile,
   wantedFile,
   wantedReplicas,
 } from "./services/service-files";
-import { dropService } from "./services/stop-service";
+import { dropService } from "./services/remove-services";
 
 /** Whether a stack is the only one that has a name as this kind. */
 export function ownsAs(host: Host, name: string, kind: Kind, owner: Owner | undefined): boolean {
@@ -58,7 +58,7 @@ export async function giveUpService(context: Context, name: string, owner: Owner
 export async function clearService(context: Context, name: string): Promise<void> {
   const service = readService(context, name);
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
-  for (const fileOf of [awaitedRoutesFile, previousFile, pausedFile, unstartedFile, scaleFile, updateFile])
+  for (const fileOf of [awaitedRoutesFile, previousFile, stoppedFile, unstartedFile, scaleFile, updateFile])
     context.files.remove(fileOf(context, name));
   await installRoutes(context, name);
   await dropService(context, service);

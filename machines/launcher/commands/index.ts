@@ -9,7 +9,7 @@ import { REMOVE_JOB } from "./jobs/remove-job";
 import { status } from "./reports/status";
 import { tellStatus } from "./reports/tell-status";
 import { amendServices } from "./services/amend-services";
-import { stopService } from "./services/stop-service";
+import { removeTasksCommand } from "./services/remove-services";
 
 function forAddress(run: (context: Context, address: string) => Promise<void>): Command {
   return {
@@ -31,6 +31,7 @@ export const COMMANDS: Commands = {
   "remove-job": REMOVE_JOB,
   "reuse-agent": forAddress(reuseAgent),
   status,
-  "stop-service": stopService,
+  // It removes. The manual gives this name to users' scripts.
+  "stop-service": removeTasksCommand,
   "tell-status": tellStatus,
 };

@@ -43,7 +43,9 @@ export function completes(
   framework: string,
   tasks: readonly Task[],
 ): boolean {
-  return !service.isPaused && !mustServe(service, definition) && !runsElsewhere(definition, framework, tasks);
+  return (
+    !service.isStopped && !mustServe(service, definition) && !runsElsewhere(definition, framework, tasks)
+  );
 }
 
 /**

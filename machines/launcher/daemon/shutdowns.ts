@@ -2,7 +2,7 @@ import { type AgentState, isLive } from "../../runtime/model/mesos-json";
 import { nextLookSec } from "../../runtime/model/periods";
 import { type Task, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import { pausedFile } from "../commands/services/service-files";
+import { stoppedFile } from "../commands/services/service-files";
 
 /** The longest pause between two questions to an agent, in seconds. */
 const ASK_SEC = 0.5;
@@ -41,7 +41,7 @@ export class Shutdowns {
 
   /** After a stop by hand, users and commands may copy a service's files, so its task must really have ended. */
   private isAwaited({ isLikeDocker, service }: Task): boolean {
-    return isLikeDocker ?? this.host.files.exists(pausedFile(this.host, service));
+    return isLikeDocker ?? this.host.files.exists(stoppedFile(this.host, service));
   }
 
   private async follow(tasks: readonly Task[], endpoint: string): Promise<void> {

@@ -155,7 +155,7 @@ export class EventRecorder implements Part {
     const id = parseTaskId(task);
     const service = this.launcher.services.get(id?.service ?? "");
     if (service === undefined) return this.ofServices.has(framework) ? "the service was removed" : undefined;
-    if (service.isPaused) return "the service was stopped";
+    if (service.isStopped) return "the service was stopped";
     return service.wanted.slice(0, service.scale?.replicas).some(({ replica }) => replica === id?.replica)
       ? undefined
       : "the service has fewer replicas now";

@@ -3,7 +3,7 @@ import type { HandOver } from "../../../lib/contracts/hand-over-format";
 import type { Host } from "../../runtime/system/ports";
 import { formerHashes, type Job, jobFile } from "../jobs/job-files";
 import { lineOf } from "../jobs/runs";
-import { readPause } from "../model/pause";
+import { readStop } from "../model/stop";
 import { currentPinWord } from "../pins/current";
 import { readHandOver } from "./files";
 
@@ -12,7 +12,7 @@ export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }:
     name,
     hash,
     pin: currentPinWord(host, name),
-    pausedAt: readPause(host, jobFile(host, name, "paused"))?.at,
+    pausedAt: readStop(host, jobFile(host, name, "stopped"))?.at,
     job: { declaredAt, asked, former: formerHashes(host, name), runs: runs.map(lineOf).join("") },
   };
 }

@@ -7,7 +7,7 @@ import { decrypt, encrypt } from "../../runtime/router/encryption";
 import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
 import { outgoingFrom, outgoingServices } from "../commands/services/outgoing";
-import { pausedFile, unstartedFile } from "../commands/services/service-files";
+import { stoppedFile, unstartedFile } from "../commands/services/service-files";
 import type { DesiredTask } from "../commands/services/wanted";
 import { readCompletion, writeCompletion } from "../model/completion";
 import { servedFile, type Service } from "../model/declared";
@@ -22,7 +22,7 @@ import { readHandOver } from "./files";
 export interface Kept extends Pick<HandOver, "pausedAt">, NonNullable<HandOver["service"]> {}
 
 export function serviceHandOver(host: Host, service: Service): HandOver {
-  const { name, wanted, isPaused, pausedAt, scale, hasServed } = service;
+  const { name, wanted, isStopped, stoppedAt, scale, hasServed } = service;
   const completions = Object.fromEntries(
     wanted.map(({ id, replica }) => [replica, readCompletion(host, id)]),
   );
@@ -33,7 +33,7 @@ export function serviceHandOver(host: Host, service: Service): HandOver {
     hash: wanted[0]?.hash ?? "-",
     pin: currentPinWord(host, name),
     // After `--no-start`, the next deploy is meant to start it.
-    pausedAt: isPaused && !host.files.exists(unstartedFile(host, name)) ? pausedAt : undefined,
+    pausedAt: isStopped && !host.files.exists(unstartedFile(host, name)) ? stoppedAt : undefined,
     outgoingFrom: outgoing,
     routes: routes && secret && encrypt(secret, routes.trimEnd()).toString("base64"),
     service: { completions, scale, hasServed },
@@ -90,7 +90,7 @@ export async function keepState(
     if (completion !== undefined) writeCompletion(context, task, completion);
   }
   if (hasServed) files.write(servedFile(context, name), "");
-  if (pausedAt !== undefined) files.write(pausedFile(context, name), `${pausedAt}\n`);
+  if (pausedAt !== undefined) files.write(stoppedFile(context, name), `${pausedAt}\n`);
   if (scale === undefined) return;
   await serveScales(context);
   writeScale(context, name, scale);

@@ -5,7 +5,7 @@
  * - `JOB.job`: a `JobRecord`.
  * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
  * - `JOB.former`: the hashes that its definition had before it moved, one a line.
- * - `JOB.paused`: no run may start, as while its volumes are restored; see model/pause.ts.
+ * - `JOB.paused`: no run may start, as while its volumes are restored; see model/stop.ts.
  * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
  *
  * For commands, the process also writes why runs do not start: see `statusFiles`.
@@ -16,6 +16,7 @@ import { parseJson } from "../../runtime/model/definition";
 import { namesWith } from "../../runtime/model/paths";
 import type { Store } from "../../runtime/system/ports";
 import { parseRuns, type Run } from "./runs";
+import { STOPPED_EXTENSION } from "../model/stop";
 
 /** The settings by which the launcher decides when a job runs. It has no secret. */
 export interface JobRecord extends JobSettings {
@@ -52,13 +53,13 @@ export interface Refusal {
 export function jobFile(
   { paths }: Store,
   job: string,
-  kind: "json" | "job" | "asked" | "former" | "paused" | "runs",
+  kind: "json" | "job" | "asked" | "former" | "stopped" | "runs",
 ): string {
-  return `${paths.jobs}/${job}.${kind}`;
+  return `${paths.jobs}/${job}.${kind === "stopped" ? STOPPED_EXTENSION : kind}`;
 }
 
-export function isPaused(host: Store, job: string): boolean {
-  return host.files.exists(jobFile(host, job, "paused"));
+export function isStopped(host: Store, job: string): boolean {
+  return host.files.exists(jobFile(host, job, "stopped"));
 }
 
 /** A deploy accepts a run with one of these hashes like a run of the installed definition. */

@@ -29,7 +29,7 @@ export function occupiedAgents({ agents, tasks }: View, services: readonly Servi
   const places = new Map(live.map(({ replica, agent }) => [replica, agent]));
   const replicas = services
     .map(inUse)
-    .filter(({ isPaused }) => !isPaused)
+    .filter(({ isStopped }) => !isStopped)
     .flatMap(({ installed, wanted }) => installed.filter(({ id }) => wanted.some((one) => one.id === id)));
   const byAgent = Map.groupBy(replicas, ({ replica }) => places.get(replica) ?? "");
   return agents.map((agent) => ({ ...agent, replicas: byAgent.get(agent.id) ?? [] }));

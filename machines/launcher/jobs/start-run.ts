@@ -13,8 +13,8 @@ import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
 import { notEnded, volumesObstacle } from "../services/volumes";
-import { readPause } from "../model/pause";
-import { isPaused, jobFile, readJobDefinition } from "./job-files";
+import { readStop } from "../model/stop";
+import { isStopped, jobFile, readJobDefinition } from "./job-files";
 
 export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted" | "line">;
 
@@ -38,8 +38,8 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
     isDamaged(host, one),
   );
   if (damaged !== undefined) return refused(damageText(damaged));
-  const pause = readPause(host, jobFile(host, service, "paused"));
-  if (pause) return refused(`it is ${stoppedText(pause.cause)}; if it stays so, run the job by hand`);
+  const stop = readStop(host, jobFile(host, service, "stopped"));
+  if (stop) return refused(`it is ${stoppedText(stop.cause)}; if it stays so, run the job by hand`);
   if (areJobsHeld(host)) return refused("the master is about to be replaced");
   const current = withImageTags(host, service, pinned(host, service, installed, launcher.view));
   const definition = { ...current, task_id: { value: id } };
@@ -62,7 +62,7 @@ async function launchRun(launcher: Launcher, start: Start, definition: TaskInfo)
   const { service } = start.task;
   const complete = await withStoredSecrets(host, service, definition);
   if ("problem" in complete) return refused(complete.problem);
-  const isStillWanted = (): boolean => !isPaused(host, service) && start.isStillWanted();
+  const isStillWanted = (): boolean => !isStopped(host, service) && start.isStillWanted();
   const result = await launcher.launch({ ...start, isStillWanted, definition: complete.definition });
   return result.kind === "submitted"
     ? { ...result, hash: labelOf(definition, "definition") ?? "-" }

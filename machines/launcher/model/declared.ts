@@ -4,7 +4,7 @@
  * - `TASK.json`: a definition, with its spec and its secrets. During an update, a replica has several.
  * - `TASK.completion`: its last run that has exited with 0, or has failed for good; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
- * - `NAME.paused`: the service was stopped; see pause.ts.
+ * - `NAME.paused`: the service was stopped; see stop.ts.
  * - `NAME.served`: the service is no one-time step; see services/served.ts.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
@@ -21,7 +21,7 @@ import type { Host, Store } from "../../runtime/system/ports";
 import { readAmendment } from "./amendment";
 import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import { readPause } from "./pause";
+import { readStop, STOPPED_EXTENSION } from "./stop";
 import { readScale } from "./scale";
 import { readVolumeUse, withShares } from "./volume-use";
 
@@ -60,11 +60,11 @@ export interface Service {
   readonly installed: readonly Installed[];
   /** One for each replica, in their order. */
   readonly wanted: readonly Wanted[];
-  readonly isPaused: boolean;
+  readonly isStopped: boolean;
   /** When it was stopped, in seconds since 1970, or 0 if that is unknown. */
-  readonly pausedAt: number;
+  readonly stoppedAt: number;
   /** Only present if an operation has stopped it. */
-  readonly pausedFor?: Cause;
+  readonly stoppedFor?: Cause;
   /** Whether it has a previous version: an update has begun, and is not complete. */
   readonly hasPrevious: boolean;
   /** Only present if it has `restartsIfServed`, and a task of it has run for a while. */
@@ -101,14 +101,14 @@ export function replicaCount({ scale, wanted }: Service): number {
 
 /** A service without its spare replicas. One that is scaled to 0 looks like a stopped one with one replica, so that reports list it. */
 export function inUse(service: Service): Service {
-  const { scale, installed, wanted, isPaused } = service;
+  const { scale, installed, wanted, isStopped } = service;
   if (scale === undefined) return service;
   const isUsed = ({ number }: TaskId): boolean => number <= Math.max(scale.replicas, 1);
   return {
     ...service,
     installed: installed.filter(isUsed),
     wanted: wanted.filter(isUsed),
-    isPaused: isPaused || scale.replicas === 0,
+    isStopped: isStopped || scale.replicas === 0,
   };
 }
 
@@ -148,10 +148,12 @@ export function leads({ files, paths, address }: Store & Pick<Host, "address">, 
   return leader.address === address || files.read(`${paths.root}/etc/launchers`)?.trim() === "1";
 }
 
+const SERVICE_FILE = new RegExp(
+  String.raw`^([a-z0-9-]+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.(?:${STOPPED_EXTENSION}|served|previous|amendment|scale))$`,
+);
+
 function serviceOfFile(file: string): string | undefined {
-  return /^([a-z0-9-]+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.served|\.previous|\.amendment|\.scale)$/.exec(
-    file,
-  )?.[1];
+  return SERVICE_FILE.exec(file)?.[1];
 }
 
 function serviceOf(host: Store, name: string, files: readonly string[]): Service {
@@ -176,14 +178,14 @@ function serviceOf(host: Store, name: string, files: readonly string[]): Service
   }
   for (const path of damaged) wanted.push(...guessedWanted(host, path, installed));
   const inOrder = (a: TaskId, b: TaskId): number => a.number - b.number || a.generation - b.generation;
-  const paused = readPause(host, `${host.paths.tasks}/${name}.paused`);
+  const stop = readStop(host, `${host.paths.tasks}/${name}.${STOPPED_EXTENSION}`);
   return {
     name,
     installed: installed.sort(inOrder),
     wanted: wanted.sort(inOrder),
-    isPaused: paused !== undefined,
-    pausedAt: paused?.at ?? 0,
-    ...(paused?.cause && { pausedFor: paused.cause }),
+    isStopped: stop !== undefined,
+    stoppedAt: stop?.at ?? 0,
+    ...(stop?.cause && { stoppedFor: stop.cause }),
     hasPrevious: files.includes(`${name}.previous`),
     damaged,
     ...(files.includes(`${name}.served`) && { hasServed: true }),

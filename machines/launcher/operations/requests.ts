@@ -61,7 +61,7 @@ const LEASES: {
   }),
   "ask-run": ({ name }) => ({ kind: "job", names: [name] }),
   "await-run": ({ name, person }) => ({ kind: "job", person, names: [name] }),
-  resume: ({ name, isOfOperation }) => (isOfOperation ? undefined : { kind: "start", names: [name] }),
+  start: ({ name, isOfOperation }) => (isOfOperation ? undefined : { kind: "start", names: [name] }),
   "run-once": (run) =>
     "service" in run ? { kind: "run", person: run.person, names: [run.service.service] } : undefined,
 };
@@ -69,9 +69,9 @@ const LEASES: {
 /** Runs a request, under a lease if it needs one. @param id of the operation to which it belongs */
 export function leased<T>(
   context: Context,
-  { request, params, id }: { readonly request: string; readonly params: never; readonly id?: string },
+  { request, params, id }: { readonly request: RequestName; readonly params: never; readonly id?: string },
   run: () => Promise<T>,
 ): Promise<T> {
-  const lease = LEASES[request as RequestName]?.(params, context);
+  const lease = LEASES[request]?.(params, context);
   return lease === undefined ? run() : withLease(context, { ...lease, id }, run);
 }

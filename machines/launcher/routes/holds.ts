@@ -51,8 +51,8 @@ export class Holds {
   private isWanted({ service: name, replica }: Task): boolean {
     const service = this.launcher.services.get(name);
     if (service === undefined) return false;
-    const { isPaused, wanted } = inUse(service);
-    return !isPaused && wanted.some((one) => one.replica === replica);
+    const { isStopped, wanted } = inUse(service);
+    return !isStopped && wanted.some((one) => one.replica === replica);
   }
 
   /** A task with volumes must wait for its agent if that is being drained. */

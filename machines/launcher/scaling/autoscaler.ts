@@ -49,7 +49,7 @@ export class Autoscaler implements Part {
     const { host, view, leads } = this.launcher;
     if (!leads || !this.scales.isCurrent || !isSettled(view, host.clock.now(), host.periods)) return [];
     return this.scales.services.filter(
-      (one) => one.scale?.policy && !one.isPaused && one.damaged.length === 0 && !isUpdating(one),
+      (one) => one.scale?.policy && !one.isStopped && one.damaged.length === 0 && !isUpdating(one),
     );
   }
 

@@ -8,7 +8,7 @@ import { type Handler, Refusal } from "../api/handler";
 import { linkAsset } from "../commands/assets";
 import { changing, type Context, Failure, requireName } from "../commands/command";
 import { markGrowth } from "../commands/services/proven-mark";
-import { isJob, pausedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
+import { isJob, stoppedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
 import { releaseRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
@@ -46,7 +46,7 @@ export const checkScale: Handler<"check-scale"> = {
     });
     const services = requests.map(({ service }) => ({
       name: service.name,
-      replicas: service.isPaused ? 0 : replicaCount(service),
+      replicas: service.isStopped ? 0 : replicaCount(service),
       declared: service.scale?.declared ?? service.wanted.length,
       scalesByLoad: service.scale?.policy !== undefined,
     }));
@@ -79,7 +79,7 @@ export const scaleServices: Handler<"scale"> = {
         // First, because the new number changes them.
         if (replicas > 0) await releaseRoutes(context, name);
         if (scale !== undefined) await applyScale(context, service, scale);
-        if (replicas > 0) context.files.remove(pausedFile(context, name));
+        if (replicas > 0) context.files.remove(stoppedFile(context, name));
         await context.launcher.reload(
           name,
           service.wanted.slice(replicaCount(service)).map(({ id }) => id),

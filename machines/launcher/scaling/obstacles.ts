@@ -55,7 +55,7 @@ function lacksOfRoom(requests: readonly Request[], view: View): string[] {
       if (agent !== undefined) agents.set(agent.id, withUse(agent, needs, -1));
     }
   const growing = all.filter(
-    ({ service, replicas }) => replicas > (service.isPaused ? 0 : replicaCount(service)),
+    ({ service, replicas }) => replicas > (service.isStopped ? 0 : replicaCount(service)),
   );
   return growing
     .sort((a, b) => amountOf(b.needs, "mem") - amountOf(a.needs, "mem"))

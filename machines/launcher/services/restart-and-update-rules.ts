@@ -65,7 +65,7 @@ interface Replica {
 /** @param tasks those of the service */
 export function planService(service: Service, tasks: readonly Task[], at: ReconcileContext): Plan {
   const plan = withSpares(planReplicas(inUse(service), tasks, at), service, tasks, at);
-  return service.damaged.length === 0 || service.isPaused ? plan : despiteDamage(plan, service.damaged);
+  return service.damaged.length === 0 || service.isStopped ? plan : despiteDamage(plan, service.damaged);
 }
 
 /** Ends the tasks of spare replicas. These need no update, so their earlier definitions go at once. */
@@ -93,7 +93,7 @@ function planReplicas(service: Service, tasks: readonly Task[], at: ReconcileCon
     isChanging: false,
     isUpdated: false,
   };
-  if (service.isPaused) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
+  if (service.isStopped) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
   const replicas = replicasOf(service, tasks);
   // These take no part in an update of this host.
   const overtaken = new Set(
@@ -140,9 +140,9 @@ function despiteDamage(plan: Plan, damaged: readonly string[]): Plan {
 }
 
 /** Tasks that have outlasted the stop of their service, as on an agent that was away. A later one shows that this host has missed a start. */
-function stoppedOf({ pausedAt }: Service, tasks: readonly Task[]): Ending[] {
+function stoppedOf({ stoppedAt }: Service, tasks: readonly Task[]): Ending[] {
   return tasks
-    .filter(({ isLive, startedAt }) => isLive && startedAt > 0 && startedAt < pausedAt)
+    .filter(({ isLive, startedAt }) => isLive && startedAt > 0 && startedAt < stoppedAt)
     .map((task) => ({ task, why: "the service was stopped" }));
 }
 

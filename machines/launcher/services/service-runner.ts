@@ -180,7 +180,7 @@ export class ServiceRunner implements Part {
   /** The wanted replicas that do not run, have not completed, and are not pausing after a failure. */
   private lacking(tasks: readonly Task[]): PendingReplica[] {
     const running = new Set(tasks.filter((task) => task.isLive && !task.isFill).map((task) => task.replica));
-    const active = [...this.launcher.services.values()].map(inUse).filter(({ isPaused }) => !isPaused);
+    const active = [...this.launcher.services.values()].map(inUse).filter(({ isStopped }) => !isStopped);
     return active
       .flatMap(({ wanted }) => wanted.filter(({ replica }) => !running.has(replica)))
       .flatMap(({ id }) => this.slots.get(id) ?? [])
@@ -240,7 +240,7 @@ export class ServiceRunner implements Part {
   }
 
   private isActive({ id, service }: Installed): boolean {
-    return this.slots.has(id) && this.launcher.services.get(service)?.isPaused === false;
+    return this.slots.has(id) && this.launcher.services.get(service)?.isStopped === false;
   }
 
   /** Leaves submitted tasks to the rules once the view has them. */

@@ -113,9 +113,9 @@ export class VolumeRoom {
   private wantedOf(name: string): Installed[] {
     const service = this.launcher.services.get(name);
     if (service === undefined) return [];
-    const { isPaused, damaged, installed, wanted } = inUse(service);
+    const { isStopped, damaged, installed, wanted } = inUse(service);
     const ids = new Set(wanted.map(({ id }) => id));
-    return isPaused || damaged.length > 0 ? [] : installed.filter(({ id }) => ids.has(id));
+    return isStopped || damaged.length > 0 ? [] : installed.filter(({ id }) => ids.has(id));
   }
 
   private demandOf(task: Installed): Demand {

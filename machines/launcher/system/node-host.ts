@@ -10,10 +10,13 @@ import { nodeProcesses } from "../../runtime/system/node-processes";
 import { nodeWeb } from "../../runtime/system/node-web";
 import type { Host } from "../../runtime/system/ports";
 import { type Reserve, withReserve } from "../../runtime/system/reserve";
+import { STOPPED_EXTENSION } from "../model/stop";
 
 /** People must be able to stop, scale, block and turn maintenance on while the disk is full, and the history must show it. */
 export function reserveOf({ root }: Paths): Reserve {
-  const vital = /\.(?:paused|scale)$|\/traffic-rules\.json$|\/releases\/\w+\.json$/;
+  const vital = new RegExp(
+    String.raw`\.(?:${STOPPED_EXTENSION}|scale)$|/traffic-rules\.json$|/releases/\w+\.json$`,
+  );
   return { folder: `${root}/reserve`, vital, smallSpares: 256 };
 }
 

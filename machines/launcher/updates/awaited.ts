@@ -4,7 +4,7 @@ import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
 import type { View } from "../../runtime/model/view";
 import { changing, type Context, Failure } from "../commands/command";
 import { endOutgoing, outgoingServices } from "../commands/services/outgoing";
-import { pausedFile, previousFile, wantedFile } from "../commands/services/service-files";
+import { stoppedFile, previousFile, wantedFile } from "../commands/services/service-files";
 import { readService, type Service, type Wanted } from "../model/declared";
 import { awaitedRoutes, takeRoutes } from "../routes/versions";
 import { readRecord } from "../model/record";
@@ -52,10 +52,10 @@ export class AwaitedUpdate {
    */
   public requireOngoing(followsRestart: boolean): void {
     const { host, update } = this;
-    const { name, isPaused } = this.service;
-    if ((followsRestart || !isPaused) && host.files.exists(pausedFile(host, name)))
+    const { name, isStopped } = this.service;
+    if ((followsRestart || !isStopped) && host.files.exists(stoppedFile(host, name)))
       throw new Failure(
-        `it was ${stoppedText(readService(host, name).pausedFor)} meanwhile; to go on, start it or deploy again`,
+        `it was ${stoppedText(readService(host, name).stoppedFor)} meanwhile; to go on, start it or deploy again`,
       );
     const [, hash, declaredAt] = host.files.read(wantedFile(host, `${name}-1`))?.split(" ") ?? [];
     const [first] = this.service.wanted;

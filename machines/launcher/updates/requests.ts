@@ -9,7 +9,7 @@ import type { Handlers } from "../api/handler";
 import { changing, leadsNow, requireName } from "../commands/command";
 import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
 import { nextGeneration } from "../commands/services/next-generation";
-import { pausedFile } from "../commands/services/service-files";
+import { stoppedFile } from "../commands/services/service-files";
 import { readService } from "../model/declared";
 import { newestPin } from "../pins/current";
 import { recordRepetitions } from "../releases/record";
@@ -85,7 +85,7 @@ export const UPDATE_HANDLERS: Handlers<Pick<DeployRequests, Names>> = {
 function pendingIn(host: Host, application: ApplicationDeploy): PendingService[] {
   const { deferred = {} } = readApplication(host, application.name) ?? {};
   return Object.entries(application.versions).flatMap(([name, version]): PendingService[] => {
-    if (host.files.exists(pausedFile(host, name))) return [];
+    if (host.files.exists(stoppedFile(host, name))) return [];
     const [limitSec, update] = [deferred[name], readUpdate(host, name)];
     if (limitSec !== undefined) return [{ name, limitSec, why: "deferred" }];
     const isRepeated = update?.isRepeated && update.version === version && update.cause === undefined;

@@ -25,7 +25,7 @@ export async function rollbackObstacle(context: Context, service: Service): Prom
   const update = currentUpdate(context, service);
   if (update === undefined && !service.hasPrevious) return undefined;
   // `start` continues the update.
-  if (service.isPaused) return `it was ${stoppedText(service.pausedFor)}`;
+  if (service.isStopped) return `it was ${stoppedText(service.stoppedFor)}`;
   if (!update?.wasHealthy) return undefined;
   const writes = writesToVolume(wantedDefinitions(context, service)[0]);
   return writes ? "that version was healthy on a writable volume" : "that version was healthy";
@@ -33,8 +33,8 @@ export async function rollbackObstacle(context: Context, service: Service): Prom
 
 /** The version that served before the update with this generation; undefined if this master has none. */
 export function previousVersion(host: Host, service: Service, generation: number): Version | undefined {
-  const { name, wanted, isPaused } = service;
-  if (isPaused || isChangedAfter(service, generation)) return undefined;
+  const { name, wanted, isStopped } = service;
+  if (isStopped || isChangedAfter(service, generation)) return undefined;
   const update = currentUpdate(host, service);
   const recorded = update?.hasServed ? update.before : [];
   const definitions = isDamaged(host, previousFile(host, name)) ? recorded : readPrevious(host, name);
@@ -71,5 +71,5 @@ export async function returnTo(
   if (!isChangedAfter(service, generation)) await returnRoutes(context, name, routes);
   await switchTo(context, service, definitions, generation + 1);
   await recordUndo(context, name, generation, DOES_NOT_START);
-  return !service.isPaused;
+  return !service.isStopped;
 }

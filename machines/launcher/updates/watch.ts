@@ -93,14 +93,14 @@ export class UpdateWatch implements Part {
         undoUpdate(this.context, current, { ...update, failure: FOLLOWED }, FOLLOWED),
       );
     if (watched.wasHealthy) return undefined;
-    if (watched.dueAt !== undefined && !watched.stays && !service.isPaused)
+    if (watched.dueAt !== undefined && !watched.stays && !service.isStopped)
       return now < watched.dueAt ? undefined : this.giveUp(service, watched);
     const used = inUse(service);
     const hashes = new Set(service.wanted.map(({ hash }) => hash));
     const updated = tasks.filter(({ hash, isHealthy }) => isHealthy && hashes.has(hash));
     const healthy = updated.filter((task) => isSteady(task, now, host.periods.STABLE_SEC)).length;
     if (healthy >= (watched.guardsData ? 1 : used.wanted.length)) return this.accept(service, watched);
-    if (!leads || !service.hasPrevious || used.isPaused || !isSettled(view, now, host.periods))
+    if (!leads || !service.hasPrevious || used.isStopped || !isSettled(view, now, host.periods))
       return (watched.progress = undefined);
     if (watched.progress === undefined || healthy > watched.progress.healthy)
       watched.progress = { healthy, since: host.clock.elapsed() };
@@ -129,7 +129,7 @@ export class UpdateWatch implements Part {
     if (!update?.hasServed || update.isConfirmed) return;
     const { generation, failure: reason = DOES_NOT_START } = update;
     const verdict = await judgeFailure(context, { name, generation, reason });
-    if (verdict.kind !== "stays" || readService(context, name).isPaused) return;
+    if (verdict.kind !== "stays" || readService(context, name).isStopped) return;
     watched.stays = true;
     this.note(name, `its update has failed, and it keeps the new version, because ${verdict.obstacle}`);
   }

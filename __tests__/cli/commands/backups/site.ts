@@ -65,8 +65,8 @@ export class Site extends Sandbox {
       `mesos_get() { [[ -e ~/stopped-postgres ]] || echo '${JSON.stringify({ frameworks: [{ executors }] })}'; }`,
     );
     this.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');
-    this.launcherScript("pause", ": >~/stopped-$1");
-    this.launcherScript("resume", "rm -f ~/stopped-$1");
+    this.launcherScript("stop", ": >~/stopped-$1");
+    this.launcherScript("start", "rm -f ~/stopped-$1");
     this.launcherScript("jobs", `echo '[{"job": "import", "volumes": [{"name": "db"}]}]'`);
     this.launcherScript("wait-service", "true");
     const variables = Object.entries({ RESTIC_REPOSITORY: this.repository, RESTIC_PASSWORD: PASSWORD });
@@ -81,7 +81,7 @@ export class Site extends Sandbox {
       status*) echo '[{"service": "postgres", "task": "p", "volumes": [{"name": "db"}]}]' ;;
       backup-jobs*) jq -cs . ~/${LAUNCHER}/jobs/*.json ;;
       await-service*) echo wait-service >>~/steps; ~/${LAUNCHER}/bin/wait-service >/dev/null && echo '{"outcome":"running"}' ;;
-      pause* | resume* | jobs*) echo "$request" >>~/steps; ~/${LAUNCHER}/bin/$request "$name" ;;`),
+      "stop "* | "start "* | jobs*) echo "$request" >>~/steps; ~/${LAUNCHER}/bin/$request "$name" ;;`),
     );
     this.write("home/db/filled", "");
     this.write("steps", "");

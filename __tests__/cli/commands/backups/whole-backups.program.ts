@@ -80,7 +80,7 @@ describe("a backup of an earlier release that is cut off", () => {
 it("makes a backup wait for a restore, also if no master grants leases", async () => {
   site.storeUnsealed();
   site.fill("present");
-  site.launcherScript("pause", ": >~/stopped-$1; until [[ -e ~/go ]]; do sleep 0.05; done");
+  site.launcherScript("stop", ": >~/stopped-$1; until [[ -e ~/go ]]; do sleep 0.05; done");
   const restore = site.type("restore db");
   await eventually(() => site.has("stopped-import"));
 
@@ -200,7 +200,7 @@ it.each([
 ])("starts the services that a killed %s has left stopped", async (line, content) => {
   site.storeUnsealed();
   site.lose();
-  site.launcherScript("resume", "if mkdir ~/tried 2>/dev/null; then sleep 1; else rm ~/stopped-$1; fi");
+  site.launcherScript("start", "if mkdir ~/tried 2>/dev/null; then sleep 1; else rm ~/stopped-$1; fi");
   const { pid, ended } = site.type(line);
   await eventually(() => site.has("tried"));
   process.kill(pid, "SIGKILL");

@@ -1,5 +1,5 @@
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";
-import { workloadsAmong } from "../../../../cli/commands/change-passwords/pause";
+import { workloadsAmong } from "../../../../cli/commands/change-passwords/workloads";
 import { passwordResources } from "../../../../cli/commands/change-passwords/resources";
 import { testCluster, testStack } from "../../../support/stacks";
 
@@ -36,9 +36,9 @@ describe("the services and jobs that are stopped and started", () => {
     { service: "migrate", unit: "inactive", completed: "framework" },
   ] as ReplicaStatus[];
   const declarations = [
-    { name: "web", isPaused: false },
-    { name: "backup", isJob: true, isPaused: false },
-    { name: "held", isJob: true, isPaused: true },
+    { name: "web", isStopped: false },
+    { name: "backup", isJob: true, isStopped: false },
+    { name: "held", isJob: true, isStopped: true },
   ];
 
   it("are not those that have completed, or that the user has stopped", () => {
@@ -50,7 +50,7 @@ describe("the services and jobs that are stopped and started", () => {
     ["restore", { services: [], jobs: [] }],
   ] as const)("include those that were stopped only for an interrupted run: %s", (kind, expected) => {
     const stopped = [{ service: "web", unit: "inactive", stopped_for: { kind } }] as ReplicaStatus[];
-    const held = [{ name: "backup", isJob: true, isPaused: true, pausedFor: { kind } }];
+    const held = [{ name: "backup", isJob: true, isStopped: true, stoppedFor: { kind } }];
 
     expect(workloadsAmong(stopped, held)).toEqual(expected);
   });

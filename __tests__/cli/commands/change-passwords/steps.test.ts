@@ -5,7 +5,7 @@ import {
   type ChangeOptions,
   changePasswords,
 } from "../../../../cli/commands/change-passwords/change-passwords";
-import * as pause from "../../../../cli/commands/change-passwords/pause";
+import * as workloads from "../../../../cli/commands/change-passwords/workloads";
 import { saveNewSecret } from "../../../../cli/commands/change-passwords/secrets-file";
 import { confirm } from "../../../../cli/deploy/apply";
 import { inSteps, type Steps } from "../../../../cli/deploy/steps";
@@ -17,7 +17,7 @@ jest.mock("../../../../client/cluster/aws-cli");
 jest.mock("../../../../client/cluster/launcher/sessions");
 jest.mock("../../../../client/cluster/service-control");
 jest.mock("../../../../client/cluster/ssh/run");
-jest.mock("../../../../cli/commands/change-passwords/pause");
+jest.mock("../../../../cli/commands/change-passwords/workloads");
 jest.mock("../../../../cli/commands/change-passwords/secrets-file");
 jest.mock("../../../../cli/deploy/apply", () => ({ confirm: jest.fn() }));
 jest.mock("../../../../cli/deploy/steps", () => ({ inSteps: jest.fn() }));
@@ -96,16 +96,18 @@ async function play(
   answerRequests(() => undefined);
   jest.mocked(confirm).mockImplementation(ask);
   jest.mocked(saveNewSecret).mockImplementation(() => (now.secret = "new"));
-  jest.mocked(pause.askWorkloads).mockResolvedValue({ services: ["web"], jobs: [] });
-  jest.mocked(pause.stopWorkloads).mockImplementation(async () => {
+  jest.mocked(workloads.askWorkloads).mockResolvedValue({ services: ["web"], jobs: [] });
+  jest.mocked(workloads.stopWorkloads).mockImplementation(async () => {
     rule(
       "services stop after the plan, and before Mesos",
       toReplace.length > 0 && now.stoppedMasters.length === 0,
     );
     now.services = "stopped";
   });
-  jest.mocked(pause.stopMesos).mockImplementation(async ({ masters }) => void (now.stoppedMasters = masters));
-  jest.mocked(pause.startWorkloads).mockImplementation(async () => void (now.services = "started"));
+  jest
+    .mocked(workloads.stopMesos)
+    .mockImplementation(async ({ masters }) => void (now.stoppedMasters = masters));
+  jest.mocked(workloads.startWorkloads).mockImplementation(async () => void (now.services = "started"));
   jest.mocked(roleNote).mockReturnValue([]);
   jest.mocked(aws).mockImplementation(({ region }) => {
     rule("AWS replaces agents only once the new passwords are stored", now.replaced.length > 0);
@@ -126,7 +128,7 @@ async function play(
     mesos: [],
   };
   jest
-    .mocked(pause.installedReplicas)
+    .mocked(workloads.installedReplicas)
     .mockImplementation(async ({ masters }) => [
       { ...down, unit: masters[0] === lacking ? "active" : "inactive" },
     ]);

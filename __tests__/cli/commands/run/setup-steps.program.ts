@@ -50,7 +50,7 @@ const SSH = `${BEGINS}
 ${servesApi(`run-once*'"check"'*) echo '{"kind":"unfilled"}' ;;
   run-once*'"now"'*) echo fill >>calls; echo '{"kind":"ended","state":"TASK_FINISHED"}' ;;
   run-once*) event '{"kind":"held","framework":"F","agent":"10.0.1.4"}'; echo '{"kind":"cancelled"}' ;;
-  resume*shop-db*) echo start >>calls ;;
+  "start "*shop-db*) echo start >>calls ;;
   await-service*shop-db*) echo await >>calls; echo '{"outcome":"running"}' ;;
   status*) [[ -s calls ]] && echo '${replicas("active", [{ state: "TASK_RUNNING" }])}' || echo '${replicas("inactive", [])}' ;;`)}case $* in
   */usr/bin/perl*) echo enter >>calls; echo output; exit 7 ;;

@@ -52,7 +52,7 @@ export class Observer implements Witness {
   /** Whether a task is starting or ending, or one that can run has yet to start. */
   public isBusy({ disk: files }: LauncherMachine): boolean {
     const host = { files, paths: PATHS };
-    const wanted = [...readServices(host).values()].flatMap((one) => (one.isPaused ? [] : one.wanted));
+    const wanted = [...readServices(host).values()].flatMap((one) => (one.isStopped ? [] : one.wanted));
     const serving = new Set(this.tasks.filter(({ serves }) => serves).map(({ id }) => id.replica));
     const isLacking = ({ id, replica }: (typeof wanted)[number]) =>
       !serving.has(replica) && !imageOf(readDefinition(host, id))?.includes(":missing");

@@ -116,7 +116,7 @@ class Story {
       await this.provisioners.askAll("set-image", { name, image: `${this.rollbacks.get(name)}`, generation });
     } else {
       this.stopped.add(name);
-      await this.provisioners.askAll("pause", { name });
+      await this.provisioners.askAll("stop", { name });
     }
     await this.quiet();
     return [`${rollsBack ? "rollback" : "stop"} by hand`];

@@ -207,7 +207,7 @@ test("a plan says that it undoes the rollback of a service or a job", async () =
 
 test("a plan says that it starts a service that was stopped by hand, or that the masters have lost", async () => {
   const [master, repair] = [await TestMaster.with(WEB), web({}, { repair: "1" })];
-  await master.request("pause", { name: "web" });
+  await master.request("stop", { name: "web" });
   expect(await services(WEB, repair, {}, master)).toEqual([
     "start web: it is stopped, and this deploy starts it again",
   ]);
@@ -344,7 +344,7 @@ test("--no-start names the changes of a stopped service", async () => {
 });
 
 test("the newest declaration counts, if at least half of the masters answer", () => {
-  const answer = (generation: number) => [{ name: "web", generation, isPaused: false }];
+  const answer = (generation: number) => [{ name: "web", generation, isStopped: false }];
   expect(agreed([answer(2), answer(1), []])?.get("web")?.generation).toBe(2);
   expect(agreed([answer(1), undefined, []])?.size).toBe(1);
   expect([agreed([[], undefined, undefined]), agreed([])]).toEqual([undefined, undefined]);

@@ -106,7 +106,7 @@ describe("sessions", () => {
   );
 
   it.each([
-    ["at once if it follows an answer directly", false, "pause"],
+    ["at once if it follows an answer directly", false, "stop"],
     ["after a ping if another event may have come between", true, "ping"],
   ])("send a change %s", async (_, pauses, next) => {
     const now = jest.spyOn(performance, "now").mockReturnValue(0);
@@ -117,7 +117,7 @@ describe("sessions", () => {
     say({ id: 1, result: true });
     await first;
     if (pauses) await nextTurn();
-    void ask("a", "pause", { name: "web" });
+    void ask("a", "stop", { name: "web" });
     await nextTurn();
     now.mockRestore();
 
@@ -133,7 +133,7 @@ describe("sessions", () => {
     await first;
     await nextTurn();
     sent.length = 0;
-    const both = Promise.allSettled([ask("a", "pause", { name: "web" }), ask("a", "pause", { name: "db" })]);
+    const both = Promise.allSettled([ask("a", "stop", { name: "web" }), ask("a", "stop", { name: "db" })]);
     await nextTurn();
     expect(sent).toEqual(["ping"]);
     channels[0]?.ended("unreachable", "Connection closed");
@@ -149,7 +149,7 @@ describe("sessions", () => {
 
   it("send no change before the launcher is ready", async () => {
     const { sent, channels, ask } = byHand();
-    const asked = ask("a", "pause", { name: "web" });
+    const asked = ask("a", "stop", { name: "web" });
     await nextTurn();
     channels[0]?.ended("unreachable", "Connection refused");
 

@@ -25,6 +25,6 @@ function ofJob(host: Host, job: string): string[] {
 /** With another generation, this deploy has not changed the service, or it has already returned. */
 function ofService(host: Host, name: string, generation: number): string[] {
   const service = readService(host, name);
-  if (service.hasPrevious || service.isPaused || service.wanted[0]?.generation !== generation) return [];
+  if (service.hasPrevious || service.isStopped || service.wanted[0]?.generation !== generation) return [];
   return [wantedImage(host, service)].filter(isFolderImage).map((image) => `${name} ${image}`);
 }

@@ -17,7 +17,7 @@ export const askRun: Handler<"ask-run"> = {
       const time = named ?? generationAt(context.clock.now() + 1);
       if (time > job.asked) {
         context.files.write(jobFile(context, name, "asked"), `${time}\n`);
-        context.files.remove(jobFile(context, name, "paused"));
+        context.files.remove(jobFile(context, name, "stopped"));
         context.files.remove(statusFiles(context).refusal(name));
       }
       await context.launcher.reload(name);

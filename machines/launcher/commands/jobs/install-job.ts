@@ -92,8 +92,8 @@ async function install(
   const declaredAt =
     (continued ?? kept?.job)?.declaredAt ??
     (await startOfSchedule(context, { name: job, hash }, timeOfDeploy(context, generation, options)));
-  const pausedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
-  if (pausedAt !== undefined) files.write(jobFile(context, job, "paused"), `${pausedAt}\n`);
+  const stoppedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
+  if (stoppedAt !== undefined) files.write(jobFile(context, job, "stopped"), `${stoppedAt}\n`);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(
     jobFile(context, job, "job"),
@@ -101,7 +101,7 @@ async function install(
   );
   // The old claim shows the move to a deploy that repeats this.
   takeOver(context, job, "job", options.owner);
-  if (pausedAt === undefined) files.remove(jobFile(context, job, "paused"));
+  if (stoppedAt === undefined) files.remove(jobFile(context, job, "stopped"));
   files.remove(handOverFile(context, job));
   for (const file of [jobFile(context, job, "asked"), jobFile(context, job, "runs")])
     if (isDamaged(context, file)) files.remove(file);

@@ -39,7 +39,7 @@ export async function shortages(context: Context, { job, beside }: Choice): Prom
       if (shortage === undefined) return [];
       const isBackup =
         needs.some((one) => one.name.startsWith(BACKUP_RESOURCE)) &&
-        !files.exists(jobFile(context, name, "paused"));
+        !files.exists(jobFile(context, name, "stopped"));
       return { text: `the job ${name} has no room to run: ${shortage}`, isBackup };
     });
 }

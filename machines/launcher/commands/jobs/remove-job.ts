@@ -70,6 +70,6 @@ export function removeOwnJobFiles(context: Context, job: string): void {
   const { files } = context;
   files.remove(statusFiles(context).folderOf(job));
   // The definition goes last: if this fails, the next try finds the job by it.
-  for (const kind of ["asked", "former", "paused", "runs", "json"] as const)
+  for (const kind of ["asked", "former", "stopped", "runs", "json"] as const)
     files.remove(jobFile(context, job, kind));
 }

@@ -30,13 +30,13 @@ export function sourceOf(host: Host, name: string): Source {
 type Found = Partial<Source> & Omit<Source, "task" | "installed">;
 
 function ofService(host: Host, name: string): Found {
-  const { wanted, installed, isPaused } = readService(host, name);
+  const { wanted, installed, isStopped } = readService(host, name);
   const [task] = wanted;
   return {
     task,
     installed: task && readDefinition(host, task.id),
     wanted,
-    isOff: isPaused || installed.every(hasCompleted),
+    isOff: isStopped || installed.every(hasCompleted),
     mayBeUnfilled: host.files.exists(unstartedFile(host, name)),
   };
 }

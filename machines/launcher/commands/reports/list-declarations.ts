@@ -1,10 +1,11 @@
 import type { Declaration, Routes } from "../../../../lib/contracts/declaration-format";
 import { generationAt } from "../../../../lib/contracts/generation";
+import { withFormerFields } from "../../../../lib/contracts/requests/former-names";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
-import { isPaused, jobFile, jobNames, readJob, readJobDefinition } from "../../jobs/job-files";
-import { readPause } from "../../model/pause";
+import { isStopped, jobFile, jobNames, readJob, readJobDefinition } from "../../jobs/job-files";
+import { readStop } from "../../model/stop";
 import { readAmendment } from "../../model/amendment";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { readPolicy } from "../../protection/policies";
@@ -18,7 +19,7 @@ export const listDeclarations: Handler<"declarations"> = {
   async run(context) {
     const services = [...readServices(context).values()].flatMap((one) => ofService(context, one) ?? []);
     const jobs = jobNames(context).map((name) => ofJob(context, name));
-    return [...services, ...jobs].map((one): Declaration => ({
+    return withFormerFields([...services, ...jobs]).map((one): Declaration => ({
       ...one,
       policy: readPolicy(context, one.name),
       owners: readClaims(context, one.name),
@@ -28,7 +29,7 @@ export const listDeclarations: Handler<"declarations"> = {
 
 function ofService(
   host: Host,
-  { name, wanted, installed, isPaused, pausedFor, scale }: Service,
+  { name, wanted, installed, isStopped, stoppedFor, scale }: Service,
 ): Declaration | undefined {
   const [first] = wanted;
   if (first === undefined) return undefined;
@@ -37,8 +38,8 @@ function ofService(
     name,
     generation: first.declaredAt,
     ...versionIn(readDefinition(host, first.id)),
-    isPaused,
-    pausedFor,
+    isStopped,
+    stoppedFor,
     replicas: Math.min(scale?.replicas ?? Infinity, wanted.length),
     scale,
     restartsOthers: installed.some(({ id, restarts }) => id === first.id && restarts.length > 0),
@@ -55,8 +56,8 @@ function ofJob(host: Host, name: string): Declaration {
     isJob: true,
     generation: generationAt(readJob(host, name)?.declaredAt || 0),
     ...versionIn(readJobDefinition(host, name)),
-    isPaused: isPaused(host, name),
-    pausedFor: readPause(host, jobFile(host, name, "paused"))?.cause,
+    isStopped: isStopped(host, name),
+    stoppedFor: readStop(host, jobFile(host, name, "stopped"))?.cause,
   };
 }
 

@@ -76,7 +76,7 @@ export async function statusOf(
         ({ framework }) => framework !== task.completion?.framework,
       );
       let absence: Absence | undefined;
-      if (view.leader !== undefined && mesos.length === 0 && !service.isPaused && !hasCompleted(task)) {
+      if (view.leader !== undefined && mesos.length === 0 && !service.isStopped && !hasCompleted(task)) {
         const resources = needsOf(host, task);
         const restSec = restOf(record, host.clock.now(), host.periods);
         absence = absenceOf({ ...task, resources }, record, restSec, await attempts(), view.agents);
@@ -123,7 +123,7 @@ function knownHere(
     service: service.name,
     application: definition?.spec?.application,
     image: imageOf(definition) ?? null,
-    unit: service.isPaused || isComplete ? "inactive" : record.isGivenUp ? "failed" : "active",
+    unit: service.isStopped || isComplete ? "inactive" : record.isGivenUp ? "failed" : "active",
     restarts: Math.max(0, record.tries - 1),
     // The record has none if this launcher did not start the task.
     state: isComplete
@@ -134,8 +134,8 @@ function knownHere(
     damaged: service.damaged.length > 0 ? service.damaged : undefined,
     left_by: leftBy(host, service.name),
     completed: isComplete ? task.completion?.framework : undefined,
-    stopped: (isComplete && service.isPaused) || undefined,
-    stopped_for: service.pausedFor,
+    stopped: (isComplete && service.isStopped) || undefined,
+    stopped_for: service.stoppedFor,
     restarts_with: followed.length > 0 ? followed : undefined,
     routed: task.isRouted,
     scale: service.scale,

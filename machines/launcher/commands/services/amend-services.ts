@@ -24,7 +24,7 @@ import {
   writeClaims,
 } from "../owners";
 import { endOutgoing } from "./outgoing";
-import { kindOf } from "./stop-service";
+import { kindOf } from "./remove-services";
 
 /**
  * Installs uploaded amendments. Tasks that run continue.

@@ -5,34 +5,34 @@ import { type Handler, Refusal } from "../../api/handler";
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { revokeCompletion } from "../../model/completion";
 import { leads, readService } from "../../model/declared";
-import { pauseText, readPause } from "../../model/pause";
+import { stopFileText, readStop } from "../../model/stop";
 import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
 import { changing, Failure, requireName } from "../command";
 import { awaitGone, awaitShutdown, endIfLeading, stillRuns } from "../ending";
 import { markRestart } from "./proven-mark";
-import { isJob, pausedFile, requireCurrent, requireUndamaged, unstartedFile } from "./service-files";
-import { mayStillRun } from "./stop-service";
+import { isJob, stoppedFile, requireCurrent, requireUndamaged, unstartedFile } from "./service-files";
+import { mayStillRun } from "./remove-services";
 import { startTasks } from "./wanted";
 
 const unknown = (what: string): Failure =>
   new Refusal("not-installed", `${what}: this master has no definition of it; deploy it`);
 
-const pauseFileOf = (host: Host, name: string): string =>
-  isJob(host, name) ? jobFile(host, name, "paused") : pausedFile(host, name);
+const stoppedFileOf = (host: Host, name: string): string =>
+  isJob(host, name) ? jobFile(host, name, "stopped") : stoppedFile(host, name);
 
 function isStoppedByHand(host: Host, name: string): boolean {
-  const pause = readPause(host, pauseFileOf(host, name));
-  return pause !== undefined && pause.cause === undefined;
+  const stop = readStop(host, stoppedFileOf(host, name));
+  return stop !== undefined && stop.cause === undefined;
 }
 
-export const pauseService: Handler<"pause"> = {
+export const stopService: Handler<"stop"> = {
   async run(context, { name: given, cause }) {
     const name = requireName(given);
     await changing(context, name, async () => {
       if (isJob(context, name) || readService(context, name).installed.length > 0) {
         if (cause === undefined || !isStoppedByHand(context, name))
-          context.files.write(pauseFileOf(context, name), pauseText({ at: context.clock.now(), cause }));
+          context.files.write(stoppedFileOf(context, name), stopFileText({ at: context.clock.now(), cause }));
         await context.launcher.reload(name);
       }
       const left = await awaitGone(context, name);
@@ -43,7 +43,7 @@ export const pauseService: Handler<"pause"> = {
   },
 };
 
-export const resumeService: Handler<"resume"> = {
+export const startService: Handler<"start"> = {
   // Jobs, scales and new routes have files that the launcher's process may be unable to change.
   isHosted: (host, { name }) =>
     isName(name) &&
@@ -55,7 +55,7 @@ export const resumeService: Handler<"resume"> = {
     return changing(context, name, async () => {
       if (isOfOperation && isStoppedByHand(context, name)) return { staysStopped: true };
       if (isJob(context, name)) {
-        context.files.remove(jobFile(context, name, "paused"));
+        context.files.remove(jobFile(context, name, "stopped"));
         context.files.remove(statusFiles(context).refusal(name));
         await context.launcher.reload(name);
         return undefined;
@@ -65,14 +65,14 @@ export const resumeService: Handler<"resume"> = {
       const tasks = service.installed.map(({ id }) => id);
       if (tasks.length === 0) throw unknown(name);
       // A restart begins here, and must be refused before any master ends a task.
-      if (!service.isPaused) requireCurrent(context, service.wanted, await context.launcher.view(0, name));
+      if (!service.isStopped) requireCurrent(context, service.wanted, await context.launcher.view(0, name));
       if (scale?.replicas === 0 && !isOfOperation)
         writeScale(context, name, {
           ...scale,
           ...choiceOf(service, scale.declared, context.clock.now(), "it was started by hand"),
         });
       // Commands such as `restore` stop a service and start it again. That must not repeat a step that has failed.
-      await startTasks(context, name, tasks, isRestart || !service.isPaused);
+      await startTasks(context, name, tasks, isRestart || !service.isStopped);
       return undefined;
     });
   },

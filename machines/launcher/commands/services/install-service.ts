@@ -29,8 +29,8 @@ import { takeOver } from "../owners";
 import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
-import { awaitedRoutesFile, pausedFile, requireAmendment, unstartedFile } from "./service-files";
-import { kindOf } from "./stop-service";
+import { awaitedRoutesFile, stoppedFile, requireAmendment, unstartedFile } from "./service-files";
+import { kindOf } from "./remove-services";
 import { logStopped } from "./stop-task";
 import { type DesiredTask, installWanted, isOutranked, startTasks, taskChooser } from "./wanted";
 
@@ -67,7 +67,7 @@ async function install(
   const { replicas, autoscaling } = requireSpec(name, upload);
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
-  if (options.staysStopped && service.wanted.length > 0 && !service.isPaused)
+  if (options.staysStopped && service.wanted.length > 0 && !service.isStopped)
     throw new Failure(`${name} has been started, so --no-start leaves it as it is; deploy again`);
   requireAmendment(context, name);
   const spec = versionOf(upload.spec);
@@ -99,8 +99,8 @@ async function install(
   noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
   if (!options.staysStopped) await offerVersion(context, service, desired, routes);
   installPin(context, name, pin);
-  if (options.staysStopped && !service.isPaused)
-    context.files.write(pausedFile(context, name), `${context.clock.now()}\n`);
+  if (options.staysStopped && !service.isStopped)
+    context.files.write(stoppedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
   if (kept !== undefined) await keepState(context, name, kept, desired);
   keepCompletions(context, service, desired);

@@ -10,7 +10,7 @@ import { awaitedRoutes, awaitingRoutes, rivalsFor, takeRoutes } from "../../rout
 import { changing, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
 import { outgoingFile, outgoingFolder, wantedFile } from "./service-files";
-import { stopServices } from "./stop-service";
+import { removeServices } from "./remove-services";
 
 /** The stack that has left an outgoing service. A new master knows it only from the records of the old ones. */
 export function outgoingFrom(host: Host, name: string): Owner | undefined {
@@ -38,11 +38,11 @@ export async function mayLinger(
   declared: readonly string[],
 ): Promise<boolean> {
   if (declared.every((one) => context.files.exists(wantedFile(context, `${one}-1`)))) return false;
-  const { installed, isPaused } = readService(context, name);
+  const { installed, isStopped } = readService(context, name);
   const isFixed = installed.some(
     ({ hasVolumes, resources }) => hasVolumes || resources.some((one) => one.name === "ports"),
   );
-  if (installed.length === 0 || isPaused || isFixed) return false;
+  if (installed.length === 0 || isStopped || isFixed) return false;
   return (await context.launcher.view(context.periods.VIEW_SEC, name)).tasks.some(
     ({ isHealthy }) => isHealthy,
   );
@@ -60,7 +60,7 @@ export async function endOutgoing(context: Context, owner?: Owner): Promise<void
     return from !== undefined && (owner === undefined || isOwn(owner, from));
   };
   const end = (name: string): Promise<void> =>
-    changing(context, name, async () => (isMeant(name) ? stopServices(context, [name]) : undefined));
+    changing(context, name, async () => (isMeant(name) ? removeServices(context, [name]) : undefined));
   for (const heir of heirsOf(context, outgoingServices(context).filter(isMeant)))
     await changing(context, heir, () => takeRoutes(context, heir));
   await Promise.all(outgoingServices(context).map(end));

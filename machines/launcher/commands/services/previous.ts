@@ -31,7 +31,7 @@ export function keepPrevious(
   if (service.installed.length > 0 && service.installed.every(hasCompleted))
     return host.files.remove(previousFile(host, service.name));
   // `move-data` stops a service once its data is in the new volume. The old version would start empty.
-  if (service.isPaused && gainsMount(readDefinition(host, service.wanted[0]?.id ?? ""), next))
+  if (service.isStopped && gainsMount(readDefinition(host, service.wanted[0]?.id ?? ""), next))
     return host.files.remove(previousFile(host, service.name));
   // `--no-start` has installed this version, so it has never served.
   if (host.files.exists(unstartedFile(host, service.name))) return;
@@ -44,7 +44,7 @@ export function keepPrevious(
     .some(({ id }) => readDefinition(host, id)?.spec?.uploads !== next?.spec?.uploads);
   const serves = [...stages.values()].includes("done");
   const mayServe =
-    serves || service.isPaused || isRestored(host, service) || hasNewFiles || view.leader?.lacking !== 0;
+    serves || service.isStopped || isRestored(host, service) || hasNewFiles || view.leader?.lacking !== 0;
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
   // This master has missed a deploy, so the others know better what has served.

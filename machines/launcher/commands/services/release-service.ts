@@ -10,7 +10,7 @@ import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaim
 import { dropHeldSecrets } from "../upload";
 import { heirsOf, markOutgoing, mayLinger } from "./outgoing";
 import { outgoingFile } from "./service-files";
-import { kindOf, stopServices } from "./stop-service";
+import { kindOf, removeServices } from "./remove-services";
 
 export const releaseService: Handler<"release-service"> = {
   // The last job takes a link in Mesos' own folder with it.
@@ -55,7 +55,7 @@ export function release(
       writeClaims(context, name, [{ ...owner, kind, hasLeft: true }]);
       return { isOutgoing: true };
     }
-    await (kind === "job" ? removeLockedJob(context, name) : stopServices(context, [name]));
+    await (kind === "job" ? removeLockedJob(context, name) : removeServices(context, [name]));
     return {};
   });
 }

@@ -6,11 +6,13 @@ import { amendmentFile, readAmendment } from "../../model/amendment";
 import { damageText, isDamaged, REPAIR } from "../../model/damage";
 import type { Service, Wanted } from "../../model/declared";
 import { firstOvertaken } from "../../model/missed-update";
+import { STOPPED_EXTENSION } from "../../model/stop";
 import { Failure } from "../command";
 
 export const definitionFile = ({ paths }: Host, task: string): string => `${paths.tasks}/${task}.json`;
 export const wantedFile = ({ paths }: Host, replica: string): string => `${paths.tasks}/${replica}.wanted`;
-export const pausedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.paused`;
+export const stoppedFile = ({ paths }: Host, name: string): string =>
+  `${paths.tasks}/${name}.${STOPPED_EXTENSION}`;
 /** Exists from `install-service --no-start` until the next start. It has the line with the routes that the service gets then, or nothing. */
 export const unstartedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.unstarted`;
 export const outgoingFolder = ({ paths }: Host): string => `${paths.root}/outgoing`;

@@ -27,5 +27,5 @@ export async function switchTo(
   // It does not log the tasks that it stops: most have never run, and each master would list them all.
   await installWanted(context, service, desiredTasks, generation);
   const tasks = desiredTasks.map(({ task }) => task);
-  await (service.isPaused ? context.launcher.reload(name) : startTasks(context, name, tasks));
+  await (service.isStopped ? context.launcher.reload(name) : startTasks(context, name, tasks));
 }

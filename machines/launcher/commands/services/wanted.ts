@@ -17,7 +17,7 @@ import { pruneArchives } from "../../model/task-files";
 import { heldDefinitions } from "../../updates/records";
 import type { Context } from "../command";
 import { readPrevious } from "./previous";
-import { definitionFile, pausedFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
+import { definitionFile, stoppedFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
 import { stopTasks } from "./stop-task";
 
 /** The task that is to run a replica. */
@@ -103,7 +103,7 @@ export async function installWanted(
   // A task that has become healthy since that view stays until the update comes to it.
   const ends = (task: Task, isRun: boolean): boolean =>
     isSurplus(task) ||
-    (isRun && !isWished(task) && (before.isPaused || !mayServe(task) || !wanted.has(task.replica)));
+    (isRun && !isWished(task) && (before.isStopped || !mayServe(task) || !wanted.has(task.replica)));
   if (stopped.length > 0 || view.tasks.some(isSurplus)) {
     const service = readService(context, before.name);
     // The launcher ends these once the update has succeeded.
@@ -120,7 +120,7 @@ export async function installWanted(
 
 /** An earlier task stays until the update reaches its replica, if it serves or if this host may have to restart it meanwhile. */
 function keptForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
-  if (service.isPaused) return () => false;
+  if (service.isStopped) return () => false;
   if (!isSettled(view, context.clock.now(), context.periods)) return () => true;
   const healthy = view.tasks.filter(servingIn(view));
   const serving = new Set(healthy.map(({ replica, hash }) => `${replica} ${hash}`));
@@ -149,7 +149,7 @@ export async function startTasks(
   await releaseRoutes(context, name);
   for (const task of tasks)
     if (retries && readCompletion(context, task)?.failure) revokeCompletion(context, task);
-  for (const fileOf of [pausedFile, leftDownFile]) context.files.remove(fileOf(context, name));
+  for (const fileOf of [stoppedFile, leftDownFile]) context.files.remove(fileOf(context, name));
   await context.launcher.reload(name, tasks);
 }
 

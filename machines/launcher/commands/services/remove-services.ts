@@ -17,7 +17,7 @@ import { type Kind, removalOf, writeClaims } from "../owners";
 import {
   awaitedRoutesFile,
   outgoingFile,
-  pausedFile,
+  stoppedFile,
   previousFile,
   unstartedFile,
   wantedFile,
@@ -29,7 +29,7 @@ import { logStopped, removeDefinitions } from "./stop-task";
  * Stops every replica of services, and removes their files here. Succeeds if nothing of them is left. A failure with one does not keep
  * the others from being removed. It does not ask which stack owns them.
  */
-export const stopService: Command = {
+export const removeTasksCommand: Command = {
   usage: "NAME...",
   accepts: (args) => args.length >= 1,
   async run(context, args) {
@@ -40,7 +40,7 @@ export const stopService: Command = {
     const services = names.filter((name) => !jobs.includes(name));
     const results = await Promise.allSettled([
       ...jobs.map((job) => removeJob(context, job)),
-      changingAll(context, services, () => stopServices(context, services)),
+      changingAll(context, services, () => removeServices(context, services)),
     ]);
     const errors = results.flatMap((result) =>
       result.status === "rejected" ? [result.reason as Error] : [],
@@ -63,7 +63,7 @@ function changingAll(context: Context, names: readonly string[], change: () => P
 }
 
 /** The caller holds their locks. */
-export async function stopServices(context: Context, names: readonly string[]): Promise<void> {
+export async function removeServices(context: Context, names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const stopped: string[] = [];
   for (const name of names) stopped.push(...(await dropService(context, readService(context, name))));
@@ -119,7 +119,7 @@ async function forget(context: Context, name: string): Promise<void> {
     formerSharersFile,
     handOverFile,
     previousFile,
-    pausedFile,
+    stoppedFile,
     unstartedFile,
     scaleFile,
     servedFile,

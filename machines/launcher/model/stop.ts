@@ -3,17 +3,20 @@ import type { Cause } from "../../../lib/contracts/requests/operations";
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 
-export interface Pause {
+/** The extension of that file. Masters store it under this older word. */
+export const STOPPED_EXTENSION = "paused";
+
+export interface Stop {
   /** In seconds since 1970, or 0 if that is unknown. */
   readonly at: number;
   readonly cause?: Cause;
 }
 
-export function readPause({ files }: Store, file: string): Pause | undefined {
+export function readStop({ files }: Store, file: string): Stop | undefined {
   const [at, cause] = files.read(file)?.split("\n") ?? [];
   return at === undefined ? undefined : { at: Number(at) || 0, cause: parseJson(cause) };
 }
 
-export function pauseText({ at, cause }: Pause): string {
+export function stopFileText({ at, cause }: Stop): string {
   return `${at}\n${cause === undefined ? "" : `${JSON.stringify(cause)}\n`}`;
 }

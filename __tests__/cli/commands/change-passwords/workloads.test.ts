@@ -2,7 +2,7 @@ import type { DeployedCluster } from "../../../../client/cluster/deployed-cluste
 import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { NotDeployed } from "../../../../client/cluster/not-deployed";
 import { missingProgram, onHost } from "../../../../client/cluster/ssh/run";
-import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/pause";
+import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/workloads";
 import { answerRequests } from "../../../support/fake-launcher";
 
 jest.mock("../../../../client/cluster/launcher/sessions");
@@ -22,7 +22,7 @@ function ask(
     if (names === undefined) throw new LauncherError(host, "no-launcher", "");
     if (mustAnswer && !mesosAnswers) throw new LauncherError(host, "no-leader", "");
     if (request === "declarations")
-      return names.map((name) => ({ name, isJob: name === "backup", isPaused: stopped, pausedFor: cause }));
+      return names.map((name) => ({ name, isJob: name === "backup", isStopped: stopped, stoppedFor: cause }));
     const unit = stopped ? "inactive" : "active";
     return names
       .filter((name) => name !== "backup")

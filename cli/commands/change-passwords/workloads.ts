@@ -1,4 +1,5 @@
 /** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
+import { FORMER_NAMES } from "../../../lib/contracts/requests/former-names";
 import type { Declaration } from "../../../lib/contracts/declaration-format";
 import type { Cause } from "../../../lib/contracts/requests/operations";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
@@ -27,11 +28,11 @@ export interface Workloads {
 /** Leaves out services that have completed, and everything that the user has stopped. Those that an interrupted run has stopped count. */
 export function workloadsAmong(
   replicas: readonly ReplicaStatus[],
-  declarations: readonly Pick<Declaration, "name" | "isJob" | "isPaused" | "pausedFor">[],
+  declarations: readonly Pick<Declaration, "name" | "isJob" | "isStopped" | "stoppedFor">[],
 ): Workloads {
   const active = replicas.filter((one) => isOwn(one.stopped_for) || !(isStopped(one) || hasCompleted(one)));
   const jobs = declarations.filter(
-    ({ isJob, isPaused, pausedFor }) => isJob && (!isPaused || isOwn(pausedFor)),
+    ({ isJob, isStopped, stoppedFor }) => isJob && (!isStopped || isOwn(stoppedFor)),
   );
   return { services: [...new Set(active.map(({ service }) => service))], jobs: jobs.map(({ name }) => name) };
 }
@@ -47,7 +48,7 @@ export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads>
   const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
   const replicas = await installedReplicas(cluster);
   const workloads = workloadsAmong(replicas, declarations);
-  const isRepeated = declarations.some(({ pausedFor }) => isOwn(pausedFor));
+  const isRepeated = declarations.some(({ stoppedFor }) => isOwn(stoppedFor));
   // After an interruption, or without Mesos, only this command can bring the cluster back.
   if (!isRepeated && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
     await requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
@@ -74,7 +75,8 @@ async function requireOnAllMasters(cluster: DeployedCluster, names: readonly str
       ...problems,
       `If add-masters has failed, run it again; otherwise run: npx ${COMMAND} deploy --repair`,
       "If you cannot deploy because the secret is lost, stop each of them first:",
-      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/api pause name=NAME`,
+      // Without a deploy, the launcher may know only the former name.
+      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/api ${FORMER_NAMES.stop} name=NAME`,
     ].join("\n"),
   );
 }
@@ -93,7 +95,7 @@ function noneWithoutLauncher(error: Error): [] {
 /** Stops the tasks cleanly, while the old passwords still work. */
 export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
   // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
-  if (await mesosAnswers(cluster)) await forEach(cluster, "pause", workloads);
+  if (await mesosAnswers(cluster)) await forEach(cluster, "stop", workloads);
   else progress("  Mesos does not answer, so no task can be stopped; going on");
 }
 
@@ -107,7 +109,7 @@ export async function stopMesos(cluster: DeployedCluster): Promise<void> {
 }
 
 export function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
-  return forEach(cluster, "resume", workloads);
+  return forEach(cluster, "start", workloads);
 }
 
 function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
@@ -120,11 +122,11 @@ function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
 /** A failure does not keep the others from being stopped or started. */
 async function forEach(
   cluster: DeployedCluster,
-  request: "pause" | "resume",
+  request: "stop" | "start",
   { services, jobs }: Workloads,
 ): Promise<void> {
   const [names, problems] = [[...jobs, ...services], new Set<string>()];
-  const params = request === "pause" ? { cause: currentCause() } : { isOfOperation: true };
+  const params = request === "stop" ? { cause: currentCause() } : { isOfOperation: true };
   const work = async (): Promise<void> => {
     for (let name; (name = names.shift()) !== undefined;)
       for (const { host, error } of await mastersOf(cluster).each(request, { name, ...params }))

@@ -1,0 +1,23 @@
+/** Clients and launchers of one format meet in any mix of releases, so both ends still know the names of earlier ones. */
+import type { Declaration } from "../declaration-format";
+import type { RequestName } from ".";
+
+/** A launcher accepts these too. A client falls back on one if the launcher does not know the present name. */
+export const FORMER_NAMES: { readonly [Name in RequestName]?: string } = {
+  start: "resume",
+  stop: "pause",
+};
+
+/** The beginning of the error of any launcher for a request that it does not know. It has then done nothing. */
+export const UNKNOWN_REQUEST = "this launcher does not know the request";
+
+/** Gives declarations both `isStopped` and its former name, whichever they have. */
+export function withFormerFields(
+  declarations: readonly (Declaration & { isPaused?: boolean })[],
+): Declaration[] {
+  return declarations.map((one) => ({
+    isPaused: one.isStopped,
+    ...one,
+    isStopped: one.isPaused ?? one.isStopped,
+  }));
+}
