@@ -11,7 +11,6 @@ export { AptPackage, ArtifactSource, DownloadOptions } from "./machine/artifact-
 export { MachineSize } from "./machine/instance-type";
 export { MachineImage } from "./machine/machine-image";
 export { NodeArtifacts } from "./mesos/node/node-artifacts";
-export { DefaultsVersion } from "./mesos/workloads/task-properties/defaults-version";
 export { HealthCheck, HealthCheckOptions } from "./mesos/workloads/task-properties/health-check";
 export { LoadBalancer, LoadBalancerProps } from "./mesos/access/balancers/load-balancer";
 export { ClusterHost } from "./mesos/cluster/hosts/cluster-host";

@@ -215,20 +215,17 @@ describe("readSettings", () => {
     );
   });
 
-  test.each<[string, string, number | boolean, number | boolean]>([
-    ["defaultsVersion", "CDKTF_MESOS_DEFAULTS_VERSION", 11, 10],
-    ["defaultsVersion", "CDKTF_MESOS_DEFAULTS_VERSION", 0, 1],
-    ["fixedAddresses", "CDKTF_MESOS_FIXED_ADDRESSES", true, false],
-    ["shopRoutes", "CDKTF_MESOS_SHOP_ROUTES", true, false],
-    ["shopVolumes", "CDKTF_MESOS_SHOP_VOLUMES", true, false],
-  ])("accepts %s (%s) as %j without effect, and refuses %j", (key, variable, valid, wrong) => {
-    expect(readSettings({}, { [key]: valid })).toEqual({ ...DEFAULTS, given: [] });
-    expect(readSettings({ [variable]: `${valid}` }, { [key]: wrong })).toEqual({ ...DEFAULTS, given: [] });
-    expect(() => readSettings({ [variable]: "" }, { [key]: wrong })).toThrow(
-      new RegExp(`^context.${key} in cdktf.json must be left out, as .+, got ${wrong}; delete the line$`),
+  test.each<[string, string, number | boolean]>([
+    ["defaultsVersion", "CDKTF_MESOS_DEFAULTS_VERSION", 11],
+    ["fixedAddresses", "CDKTF_MESOS_FIXED_ADDRESSES", false],
+    ["shopRoutes", "CDKTF_MESOS_SHOP_ROUTES", true],
+    ["shopVolumes", "CDKTF_MESOS_SHOP_VOLUMES", false],
+  ])("refuses the removed setting %s (%s) with its fix", (key, variable, value) => {
+    expect(() => readSettings({ [variable]: "" }, { [key]: value })).toThrow(
+      new RegExp(`^context.${key} in cdktf.json must be left out, as .+; delete the line$`),
     );
-    expect(() => readSettings({ [variable]: `${wrong}` })).toThrow(
-      new RegExp(`^${variable} must be left out, as .+, got "${wrong}"; run: unset ${variable}$`),
+    expect(() => readSettings({ [variable]: `${value}` })).toThrow(
+      new RegExp(`^${variable} must be left out, as .+; run: unset ${variable}$`),
     );
   });
 

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 import {
-  DefaultsVersion,
   HealthCheck,
   type IMesosCluster,
   MesosCluster,
@@ -37,7 +36,6 @@ describe("plainMesos", () => {
     [{ plainMesos: true }, true],
     [OFF, true],
     [{ ...OFF, plainMesos: false }, false],
-    [{ ...OFF, defaultsVersion: DefaultsVersion.V11 }, false],
     [{ protection: Protection.REPORT }, false],
   ])("of a cluster with the attributes %j is %s", (attributes, expected) => {
     expect(Launcher.of(importedCluster(testStack(), attributes)).isPlainMesos).toBe(expected);

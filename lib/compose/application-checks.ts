@@ -4,7 +4,6 @@ import { PropertyError, ValidationError } from "../errors";
 import { validateNetworks, validateRouteNetworks } from "../network/cidr-checks";
 import { guestOn } from "../private/environments";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
-import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
 import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
 import { validateDataFolders } from "../mesos/workloads/task-properties/task-volume";
@@ -33,7 +32,6 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   envFiles: "texts",
   profiles: "texts",
   protection: "number",
-  defaultsVersion: "number",
 };
 
 /** The options of a service that are no properties of a task. */
@@ -83,7 +81,6 @@ export function applicationNameOf(scope: Construct, props: ComposeApplicationPro
 export function validateProps(scope: Construct, props: ComposeApplicationProps): void {
   validateKinds(scope, props, { required: { cluster: "object" }, optional: PROPS });
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
-  if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validatePortCidrs(scope, props);
   validateRouteNetworks(scope, "routeCidrs", props.routeCidrs);
   validateKnown(scope, "applicationName", props.applicationName);

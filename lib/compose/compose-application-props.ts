@@ -1,6 +1,5 @@
 import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import type { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import type { Protection } from "../mesos/workloads/task-properties/protection-options";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { ComposeServiceOptions } from "./planning/compose-service-options";
@@ -101,10 +100,4 @@ export interface ComposeApplicationProps {
    * @default - that of the cluster
    */
   readonly protection?: Protection;
-  /**
-   * Has no effect.
-   *
-   * @default - none
-   */
-  readonly defaultsVersion?: DefaultsVersion;
 }

@@ -2,7 +2,7 @@
 import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import { inputsIn } from "../../support/step-inputs";
 import { TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
+import { ComposeApplication, HostCluster } from "../../../lib";
 import { choiceOf } from "../../../cli/deploy/chosen-services";
 import { StackPlanner } from "../../../cli/deploy/plan-stack";
 import type { Session } from "../../../cli/deploy/session";
@@ -42,7 +42,6 @@ function program(version: string): Template {
       agents: hosts,
       ssh: { privateKeyFile: "/keys/none" },
       router: { cidrs: ["0.0.0.0/0"] },
-      defaultsVersion: DefaultsVersion.V11,
     });
     for (const [id, applicationName] of Object.entries({ First: "shop", Second: "shop-live" })) {
       const services = {

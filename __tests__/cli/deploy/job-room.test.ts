@@ -4,7 +4,6 @@ import { readPage } from "../../../development/package/project";
 import { readServices } from "../../../machines/launcher/model/declared";
 import {
   ComposeApplication,
-  DefaultsVersion,
   HostCluster,
   type IVolume,
   MesosCluster,
@@ -55,7 +54,6 @@ jest.mock("../../../cli/deploy/deployed-clusters", () => ({
 
 const COMMON = {
   clusterName: "demo",
-  defaultsVersion: DefaultsVersion.V11,
   ssh: { privateKeyFile: "~/.ssh/key" },
   router: { cidrs: ["203.0.113.7/32"] },
 };

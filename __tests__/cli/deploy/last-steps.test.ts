@@ -1,4 +1,3 @@
-import { DefaultsVersion } from "../../../lib";
 import type { StepName } from "../../../lib/contracts/step-inputs";
 import { dependenciesOf, withNeeds } from "../../../cli/deploy/part/dependencies";
 import { addLastSteps } from "../../../cli/deploy/part/last-steps";
@@ -13,7 +12,7 @@ const YAML = `services:
   init: {image: init, depends_on: [db]}
   other: {image: other}`;
 
-const { stack } = declare(YAML, {}, { defaultsVersion: DefaultsVersion.V11 });
+const { stack } = declare(YAML);
 stack.prepareStack();
 const WHOLE = JSON.parse(JSON.stringify(stack.toTerraform())) as Template;
 

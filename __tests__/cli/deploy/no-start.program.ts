@@ -1,7 +1,7 @@
 /** `deploy --no-start`. The real Terraform plans and applies it, without the scripts. The tests build on each other. */
 import type { StepName } from "../../../lib/contracts/step-inputs";
 import { TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, HostCluster } from "../../../lib";
+import { ComposeApplication, HostCluster } from "../../../lib";
 import { declaredIn } from "../../../cli/deploy/declared-services";
 import { dependencySteps } from "../../../cli/commands/run/dependencies";
 import { choiceOf } from "../../../cli/deploy/chosen-services";
@@ -52,7 +52,6 @@ function program(version: number): Template {
       agents: hosts,
       ssh: { privateKeyFile: "/keys/none" },
       router: { cidrs: ["0.0.0.0/0"] },
-      defaultsVersion: DefaultsVersion.V11,
     });
     const services = {
       web: { routes: [{ port: 80 }] },

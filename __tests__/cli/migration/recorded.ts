@@ -48,7 +48,7 @@ const VOLUMES: readonly (readonly [RegExp, readonly string[]])[] = [
 export const measure: Measure = (_, folders) =>
   Promise.resolve([...folders.map(() => 48 * 1024), 10 * 2 ** 20]);
 
-/** The upgrade step of the changelog is applied: an old `defaultsVersion` is deleted. */
+/** The upgrade step of the changelog is applied: `defaultsVersion` is deleted. */
 export function upgraded(id: string, edits: Edits = {}): Upgraded {
   const recorded = recordedCluster(id);
   const folder = fs.mkdtempSync(join(tmpdir(), "migration-"));
@@ -101,7 +101,7 @@ function synthesizeProgram({ project }: RecordedCluster, folder: string, { files
   for (const name of Object.keys({ ...project, ...files }))
     fs.writeFileSync(join(folder, name), edited(name));
   const program = edited("main.ts")
-    .replace(/^.*DefaultsVersion\.V(?!11)\d+,\n/m, "")
+    .replace(/^.*DefaultsVersion\.V\d+,\n/m, "")
     .replace("applicationName:", `files: [${JSON.stringify(folder)}], $&`)
     .replace(
       "new App()",

@@ -23,7 +23,7 @@ export async function migrate(site: Site): Promise<void> {
   // No backup has this row.
   await addNote(site);
   install(laptop);
-  expect(await type(laptop, DEPLOY, 1)).toMatch(/'defaultsVersion'.*delete/s);
+  expect(await type(laptop, DEPLOY, 1)).toMatch(/'defaultsVersion' is not a property.*remove it/s);
   edit(laptop, "main.ts", new RegExp(VERSION), "");
   await type(laptop, DEPLOY);
   await requireNotes(site);

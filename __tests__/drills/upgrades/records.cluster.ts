@@ -18,17 +18,17 @@ import { OldCluster, PREVIOUS_RELEASE, PROGRAM, REPOSITORY } from "./old-cluster
 import { DESTROY } from "./old-shop";
 
 /** `cache` writes its last row only when it is asked to stop. The job and the step each add a line to `runs`. */
-const program = ({ keep = "", mount = "", drop = "" } = {}) => `
+const program = ({ defaults = "", keep = "", mount = "", drop = "" } = {}) => `
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, MesosCluster, MesosJob, MesosTask, Network } from "cdktf-mesos";
+import { ComposeApplication, MesosCluster, MesosJob, MesosTask, Network } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "records");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "records",
-  defaultsVersion: DefaultsVersion.V11,
+  ${defaults}
   network: new Network(stack, "Network", { networkName: "records" }),
   keyName: "rehearsal",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
@@ -144,7 +144,7 @@ async function start(
     // Without these, the program would find this work tree around the lab, and not its own library.
     "package.json": "{}",
     "tsconfig.json": "{}",
-    "main.ts": program(),
+    "main.ts": program({ defaults: "defaultsVersion: 11," }),
     "compose.yaml": COMPOSE,
   };
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(source, name), text);

@@ -33,7 +33,7 @@ export const OTHER_KEYS: string[] = KEYS.filter((key) => !(key in SETTING_VARIAB
 export function readSettings(env: Environment, context: Context = {}): Settings {
   refuseMisspeltKeys(context);
   refuseMisspeltVariables(env);
-  checkConstantSettings(env, context);
+  refuseRemovedSettings(env, context);
   const read = keyReader(env, context);
   const found = SETTING_NAMES.flatMap((name) => {
     const value = read(name);
@@ -116,29 +116,19 @@ function refuseHalfResources({ agentCpus, agentMemoryMiB }: Settings): void {
   );
 }
 
-/** Keys of `context` in cdktf.json that may only ask for what every cluster has, with the reason. */
-const CONSTANT_SETTINGS = [
-  { key: "defaultsVersion", values: [0, 11], reason: "all clusters have the same defaults" },
-  { key: "fixedAddresses", values: [true], reason: "the shop's services always have fixed addresses" },
-  { key: "shopRoutes", values: [true], reason: "the shop always has a route" },
-  { key: "shopVolumes", values: [true], reason: "the shop's databases always have volumes" },
-];
+/** Keys that are no settings any more, with the reason. Like other unknown keys, they would be ignored. */
+const REMOVED_SETTINGS = {
+  defaultsVersion: "all clusters have the same defaults",
+  fixedAddresses: "the shop's services always have fixed addresses",
+  shopRoutes: "the shop always has a route",
+  shopVolumes: "the shop's databases always have volumes",
+};
 
-/**
- * Checks the keys that have no effect. As with settings, a variable that is not empty overrides the file.
- *
- * @throws Error naming the place, the value and the fix, if one asks for another behaviour
- */
-function checkConstantSettings(env: Environment, context: Context): void {
-  for (const { key, values, reason } of CONSTANT_SETTINGS) {
+function refuseRemovedSettings(env: Environment, context: Context): void {
+  for (const [key, reason] of Object.entries(REMOVED_SETTINGS)) {
     const variable = settingEnvName(key);
-    const refusal = (place: string, value: unknown, fix: string) =>
-      new Error(`${place} must be left out, as ${reason}, got ${JSON.stringify(value)}; ${fix}`);
-    const [text, json] = [env[variable], context[key]];
-    if (text) {
-      if (!values.map(String).includes(text)) throw refusal(variable, text, `run: unset ${variable}`);
-    } else if (json !== undefined && !values.some((value) => value === json)) {
-      throw refusal(`context.${key} in cdktf.json`, json, "delete the line");
-    }
+    if (env[variable]) throw new Error(`${variable} must be left out, as ${reason}; run: unset ${variable}`);
+    if (key in context)
+      throw new Error(`context.${key} in cdktf.json must be left out, as ${reason}; delete the line`);
   }
 }

@@ -56,7 +56,7 @@ export interface MesosClusterAttributes extends LauncherOptions {
    * Whether this library has not set up the cluster. Its tasks then have no protection and no fixed addresses, and the synth refuses
    * properties that need our agents, such as `files`.
    *
-   * @default - true if `protection` is `Protection.OFF` and there is no `defaultsVersion`
+   * @default - true if `protection` is `Protection.OFF`
    */
   readonly plainMesos?: boolean;
   /**
@@ -230,8 +230,8 @@ function agentsOutput(volumes: Volumes): unknown {
   });
 }
 
-function isPlainMesos({ plainMesos, protection, defaultsVersion }: MesosClusterAttributes): boolean {
-  return plainMesos ?? (protection === Protection.OFF && defaultsVersion === undefined);
+function isPlainMesos({ plainMesos, protection }: MesosClusterAttributes): boolean {
+  return plainMesos ?? protection === Protection.OFF;
 }
 
 /** Host keys are recorded by a machine's id, so hosts that share one get their name in front of it. */

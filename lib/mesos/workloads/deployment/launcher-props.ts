@@ -5,7 +5,6 @@ import { type ClusterOutputProps } from "./cluster-output";
 import type { Outbound } from "../../access/firewall/outbound";
 import type { Routers } from "../../access/routes/routers";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { type DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
 import { validateProtection } from "../task-properties/protection-checks";
 import { Protection } from "../task-properties/protection-options";
 import { validatePlainText } from "../task-properties/text-checks";
@@ -27,12 +26,6 @@ export interface LauncherOptions {
    * @default ""
    */
   readonly repair?: string;
-  /**
-   * Has no effect.
-   *
-   * @default - none
-   */
-  readonly defaultsVersion?: DefaultsVersion;
   /**
    * Protection of the tasks and jobs of this stack that set none themselves. A change restarts no task. On a live cluster, try
    * `Protection.REPORT` first.
@@ -89,7 +82,6 @@ export function validateLauncherOptions(scope: Construct, options: LauncherOptio
   const rule = "an absolute path of letters, digits, dots, hyphens and underscores";
   validateLiteral(scope, "directory", options.directory, /^(?:\/(?!\.{1,2}(?:\/|$))[A-Za-z0-9._-]+)+$/, rule);
   validatePlainText(scope, "repair", options.repair ?? "");
-  validateDefaultsVersion(scope, options.defaultsVersion);
   validateProtection(scope, "protection", options.protection ?? Protection.OFF);
   validateFlag(scope, "fixedAddresses", options.fixedAddresses ?? false);
 }

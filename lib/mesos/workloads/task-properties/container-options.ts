@@ -1,6 +1,5 @@
 import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../i-mesos-cluster";
-import type { DefaultsVersion } from "./defaults-version";
 import type { LimitOptions } from "./limit-options";
 import type { MountOptions } from "./mount-options";
 import type { NameOptions } from "./name-options";
@@ -131,12 +130,6 @@ export interface ContainerOptions
    * @default 10
    */
   readonly killGraceSec?: number;
-  /**
-   * Has no effect.
-   *
-   * @default - none
-   */
-  readonly defaultsVersion?: DefaultsVersion;
   /**
    * Group of agents that runs the task: a name given to `MesosCluster.addAgentGroup`.
    *

@@ -3,7 +3,6 @@ import type { ContainerSpec } from "../../../contracts/container-spec";
 import { MOST_REPLICAS } from "../../../contracts/definition-format";
 import type { TaskVersion } from "../../../contracts/task-spec";
 import type { KindOf } from "../../../private/property-kinds";
-import { validateDefaultsVersion } from "./defaults-version";
 import { validateGroupName } from "../placement/groups";
 import { validateCapabilities, validateLimits } from "./limit-checks";
 import type { FilesArchive } from "./files-archive";
@@ -134,7 +133,6 @@ export const TASK_RULES = {
   mayComplete: { kind: "flag", check: validateFlag },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
   killGraceSec: { kind: "number", check: wholeNumber(0, 3600), default: () => 10 },
-  defaultsVersion: { kind: "number", check: (scope, _, version) => validateDefaultsVersion(scope, version) },
   autoscaling: { kind: "object", check: validateAutoscaling },
   // Definitions, routes, volumes and the check of capacity all count the maximum.
   replicas: {
