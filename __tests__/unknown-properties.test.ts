@@ -30,6 +30,7 @@ describe("a property that does not exist", () => {
     ["memory", "did you mean 'memoryMiB'?"],
     ["env", "did you mean 'environment'?"],
     ["instances", "remove it, or find the right name in API.md"],
+    ["defaultsVersion", "remove it, or find the right name in API.md"],
   ])("is refused without its value: %s", (name, fix) => {
     expect(() => task(testStack(), wrong(name, "secret"))).toThrow(
       new Error(`test/Web: '${name}' is not a property of MesosTaskProps; ${fix}`),
@@ -44,6 +45,7 @@ describe("a property that does not exist", () => {
     ],
     ['ulimits["nofile"].max', (stack) => task(stack, { ulimits: { nofile: { soft: 1, max: 2 } } })],
     ["agentsCount", (stack) => testCluster(stack, wrong("agentsCount"))],
+    ["artifacts.mesosDns", (stack) => testCluster(stack, { artifacts: wrong("mesosDns") })],
     [
       "data.sizeGB",
       (stack) => testCluster(stack).addVolume("data", { deleteOnRemoval: true, ...wrong("sizeGB") }),

@@ -78,10 +78,6 @@ describe("context.artifacts", () => {
     [null, `${object} null`],
     ["weave", `${object} "weave"`],
     [{ mesosdns: [] }, `artifacts.mesosdns in cdktf.json is not a key of artifacts; there are ${NAMES}`],
-    ...["mesosDns", "weave", "docker"].map((name): [unknown, string] => [
-      { [name]: [] },
-      `artifacts.${name} in cdktf.json must be left out, as machines do not download that program; delete the key`,
-    ]),
     [{ mesos: "apt" }, 'artifacts.mesos in cdktf.json must be a list of sources, got "apt"'],
     [mesos("apt"), `${kind} "apt"`],
     [mesos(null), `${kind} null`],

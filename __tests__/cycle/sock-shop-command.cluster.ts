@@ -421,7 +421,7 @@ describe("the command sock-shop", () => {
   it.each([
     [["connect"]],
     [["nothing"]],
-    [["logs", "carts", "--lines", "x"]],
+    [["logs", "carts", "--tail", "x"]],
     [["logs", "carts", "--since", "yesterday"]],
     [["logs", "carts", "--until", "1h", "--follow"]],
     [["logs", "carts", "--since", "1h", "--runs", "5"]],
@@ -516,7 +516,7 @@ describe("the command sock-shop", () => {
   it("logs reports a master that was not reached", () => {
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
 
-    const { status, stderr } = sockShop(folder, "logs", "carts", "--lines", "7");
+    const { status, stderr } = sockShop(folder, "logs", "carts", "--tail", "7");
 
     expect({ status, stderr }).toEqual({ status: 0, stderr: "sock-shop: 192.0.2.1: gone\n" });
     expect(readFileSync(join(folder, "requests"), "utf8").match(/^\S+-log .*/gm)).toEqual(

@@ -142,7 +142,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
   });
 
   it("logs prints the output of tasks and units", async () => {
-    const { code, all } = await sockShop("logs", "carts", "--lines", "3");
+    const { code, all } = await sockShop("logs", "carts", "--tail", "3");
 
     expect(code).toBe(0);
     expect(all).toMatch(/^carts-1 unit {3}\| .*healthy\?: 1$/m);

@@ -83,12 +83,6 @@ export interface MonitoringProps extends MonitoringOptions {
    */
   readonly charts?: MonitoringChart[];
   /**
-   * Has no effect: the page shows masters, Mesos and Weave whenever the agents measure them.
-   *
-   * @default false
-   */
-  readonly clusterMetrics?: boolean;
-  /**
    * Registry for the images, with a path if they are below one: `registry.example:5000/mirror`. The repositories must have
    * their full names there: `prom/prometheus-linux-amd64`, `prom/node-exporter-linux-amd64`, `prom/alertmanager-linux-amd64`.
    *

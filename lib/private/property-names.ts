@@ -37,7 +37,7 @@ export const PROPERTY_NAMES = {
   MonitoredTask: "taskName copies:number fixedAddress:boolean metricsPort:number",
   MonitoringChart: "title query",
   MonitoringOptions: "alerts:AlertOptions route:TaskRoute secretsVersion volume:IVolume keepHistory:boolean abandonedData:[] historyGiB:number memoryMiB:number",
-  MonitoringProps: "cluster:IMesosCluster dependsOn:ITerraformDependable[] tasks:MonitoredTask[] charts:MonitoringChart[] clusterMetrics:boolean registry startTimeoutSec:number alerts:AlertOptions route:TaskRoute secretsVersion volume:IVolume keepHistory:boolean abandonedData:[] historyGiB:number memoryMiB:number",
+  MonitoringProps: "cluster:IMesosCluster dependsOn:ITerraformDependable[] tasks:MonitoredTask[] charts:MonitoringChart[] registry startTimeoutSec:number alerts:AlertOptions route:TaskRoute secretsVersion volume:IVolume keepHistory:boolean abandonedData:[] historyGiB:number memoryMiB:number",
   MountOptions: "files:TaskFile{} tmpfs:TaskTmpfs[] sharedMemoryMiB:number readOnlyRoot:boolean",
   NameOptions: "application aliases:[] localHostName extraHosts:{}",
   NetworkAttributes: "vpcId vpcCidr secondaryCidrs:[] reservedCidr masterAddresses:[] availabilityZones:[] zones:number publicSubnetIds:[] publicRouteTableIds:[] privateSubnetIds:[] privateRouteTableIds:[] provider:TerraformProvider",

@@ -144,8 +144,8 @@ describe("logs", () => {
     expect(run("logs", "--no-log-prefix", "-t", "db").stdout).toMatch(/^[\dT:-]+ first\n/);
   });
 
-  it("follows several services over one connection, and still takes --lines", () => {
-    expect(run("logs", "-f", "--lines", "3", "web", "db").asked("service-log")).toEqual([
+  it("follows several services over one connection", () => {
+    expect(run("logs", "-f", "--tail", "3", "web", "db").asked("service-log")).toEqual([
       "blog-web,blog-db 3 true",
     ]);
   });

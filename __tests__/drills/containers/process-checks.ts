@@ -48,7 +48,7 @@ export async function checkLogs(stack: ContainerStack): Promise<void> {
   const reopened = await stack.exec("web", `echo reopened-${mark} | tee ${MAIN}/fd/{1,2} >/dev/null`);
   requireText("the output of tee", reopened, "");
   await within(30, "`logs`", async () => {
-    const lines = (await stack.sockShop("logs", "web", "--lines", "1000")).split("\n");
+    const lines = (await stack.sockShop("logs", "web", "--tail", "1000")).split("\n");
     for (const stream of ["stdout", "stderr"]) {
       const own = lines.filter((line) => line.includes(` ${stream} `));
       const texts = [...paths.map((path) => `GET ${path} `), `reopened-${mark}`];

@@ -30,16 +30,6 @@ describe("artifactsFile", () => {
     );
   });
 
-  it.each([
-    ["mesosDns", "Mesos-DNS"],
-    ["weave", "Weave's script"],
-    ["docker", "Docker"],
-  ])("refuses a source of %s", (name, program) => {
-    expect(() => rendered({ [name]: [distribution("any")] })).toThrow(
-      new RegExp(`'artifacts' must name only.*got "${name}".*${program}`),
-    );
-  });
-
   it("holds the given sources in their order", () => {
     const artifacts = rendered({
       mesos: [apt({ ...REPOSITORY, version: "1.11.0-0.9.0" }), apt(REPOSITORY), onImage()],

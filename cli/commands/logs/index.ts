@@ -21,8 +21,6 @@ interface LogsOptions {
   readonly follow?: boolean;
   /** Number of lines from each record and file. */
   readonly tail?: number;
-  /** The earlier name of `tail`. */
-  readonly lines?: number;
   readonly timestamps?: boolean;
   /** False with `--no-log-prefix`. */
   readonly logPrefix: boolean;
@@ -75,7 +73,6 @@ export const command: Command = new Command("logs")
     `number of lines from each log, or all (default: ${DEFAULT_LINES}, or all with a time)`,
     (text) => (text === "all" ? Infinity : wholeNumber(text)),
   )
-  .addOption(new Option("--lines <number>").argParser(wholeNumber).hideHelp())
   .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
   .addOption(new Option("--until <time>", "end (default: now)").argParser(pastTime).conflicts("follow"))
   .option("-t, --timestamps", "print the time of each earlier line")
@@ -93,10 +90,10 @@ checkPeriod(command);
 
 async function logs(cluster: DeployedCluster, typed: readonly string[], options: LogsOptions): Promise<void> {
   const hasPeriod = (options.since ?? options.until) !== undefined;
-  const lines = options.tail ?? options.lines ?? (hasPeriod ? Infinity : DEFAULT_LINES);
+  const lines = options.tail ?? (hasPeriod ? Infinity : DEFAULT_LINES);
   const readsKept = hasPeriod || options.timestamps || lines === Infinity;
   // Docker prints all lines by default, so people may not expect a limit.
-  let mayNeedNote = (options.tail ?? options.lines) === undefined && !hasPeriod;
+  let mayNeedNote = options.tail === undefined && !hasPeriod;
   const mentionLimit = (isCut: boolean): void => {
     if (!mayNeedNote || !(isCut || process.stderr.isTTY)) return;
     mayNeedNote = false;

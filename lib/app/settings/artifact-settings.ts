@@ -71,22 +71,9 @@ const COMPONENTS: Keys<NodeArtifacts> = {
   node: SOURCE_LIST,
 };
 
-const SOURCES_BY_NAME = objectOf(
+/** `artifacts`: where machines get each program from. */
+export const SOURCES = objectOf(
   "artifacts",
   COMPONENTS,
   `an object with lists of sources by the names ${Object.keys(COMPONENTS).join(", ")}`,
 );
-
-/** Programs that machines do not download. */
-const NOT_DOWNLOADED = ["mesosDns", "weave", "docker"];
-
-/** `artifacts`: where machines get each program from. */
-export const SOURCES: typeof SOURCES_BY_NAME = {
-  read(value, place) {
-    const unused = NOT_DOWNLOADED.find((name) => isObject(value) && name in value);
-    if (unused === undefined) return SOURCES_BY_NAME.read(value, place);
-    throw new Error(
-      `context.${place}.${unused} in cdktf.json must be left out, as machines do not download that program; delete the key`,
-    );
-  },
-};

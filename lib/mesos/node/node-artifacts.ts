@@ -46,9 +46,6 @@ export interface NodeArtifacts {
 /** Of Weave's images, machines need only that of the router. */
 const UNUSED_IMAGE = /weave(?:exec|db)(?:[:@][^/]*)?$/;
 
-/** Programs that machines do not need, although a cluster with Mesos and Weave usually has them. */
-const UNNEEDED = { mesosDns: "Mesos-DNS", weave: "Weave's script", docker: "Docker" };
-
 /**
  * Checks the sources of all components, and returns them with the defaults.
  *
@@ -62,7 +59,6 @@ export function artifactRoutes(scope: Construct, given: NodeArtifacts, mirror?: 
       'be a literal URL like "https://mirror.example.com/files"',
       mirror,
     );
-  refuseUnneeded(scope, given);
   const inLab = (scope.node.tryGetContext(LAB_ARTIFACTS) ?? {}) as Partial<ArtifactRoutes>;
   const of = (name: ArtifactName) =>
     given[name] === undefined
@@ -140,14 +136,4 @@ function throughMirror(route: ArtifactRoute, mirror: string | undefined): Artifa
 /** The URL of a file on the mirror, if there is one. */
 export function mirrored(url: string, mirror: string | undefined): string {
   return mirror === undefined ? url : url.replace(/^https?:\/\//, `${mirror.replace(/\/$/, "")}/`);
-}
-
-function refuseUnneeded(scope: Construct, given: NodeArtifacts): void {
-  for (const [name, program] of Object.entries(UNNEEDED)) {
-    if (given[name as ArtifactName] === undefined) continue;
-    throw new ValidationError(
-      scope,
-      `'artifacts' must name only programs that machines install, got "${name}"; delete it, as they do not need ${program}`,
-    );
-  }
 }
