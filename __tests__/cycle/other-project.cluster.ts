@@ -106,6 +106,14 @@ describeTerraform("a project that uses the cluster of another", () => {
     expect(await tasks()).toHaveLength(1);
   });
 
+  it("removes its tasks at a destroy after its state was lost", async () => {
+    await inApi("rm terraform.api.tfstate*");
+
+    expect(await inApi("npx cdktf-mesos destroy --auto-approve")).toMatch(/remove +service api/);
+    expect(await run("npx cdktf-mesos ssh master-1 -- sudo ls /opt/cdktf-mesos/launcher/owners")).toBe("web");
+    await inApi(DEPLOY);
+  });
+
   it("refuses settings that are not the deployed ones", async () => {
     await run(`sed -i 's/"protection": 1/"protection": 2/' ${MACHINES}/cdk.tf.json`);
 

@@ -62,7 +62,7 @@ describe("Launcher", () => {
             files: [{ destination: "launcher", source: `assets/Cluster_Launcher_Files_240A2028/${FILES}` }],
             after: [
               "mkdir -p -m 700 .cdktf-mesos/launcher/etc",
-              "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test >.cdktf-mesos/launcher/etc/owner",
+              "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test --importer=cdktf-mesos >.cdktf-mesos/launcher/etc/owner",
             ],
           }),
           {

@@ -16,6 +16,8 @@ import {
   Volume,
   VolumeBackup,
 } from "../../lib";
+import { belongingsOf } from "../../cli/deploy/leftovers/rules";
+import { resourcesOf } from "../../cli/deploy/summary/changes";
 import { findCluster } from "../../client/cluster/deployed-cluster";
 import { stepInput } from "../../client/stacks/template";
 import { writeProject } from "../compose/projects";
@@ -92,11 +94,21 @@ describe.each([
       MesosCluster.fromProject(testStack(), "Mesos", otherProject(create)),
   ],
 ])("a Volume on a cluster from %s", (kind, refer) => {
-  it("belongs to a stack that can take over a lost state only in the program that creates the cluster", () => {
+  it("belongs to a stack whose claims say whether its program creates the cluster", () => {
     const cluster = refer(hosts);
     mount(cluster, volume(cluster));
 
-    expect(JSON.stringify(synth(cluster)).includes("--project=")).toBe(kind === "fromCluster");
+    expect(JSON.stringify(synth(cluster))).toContain(kind === "fromCluster" ? "--project=" : "--importer=");
+  });
+
+  it("belongs to a stack that a destroy can recognize without a state", () => {
+    const cluster = refer(hosts);
+    mount(cluster, volume(cluster));
+
+    expect(belongingsOf(resourcesOf(TerraformStack.of(cluster).toTerraform()), [])?.owner).toMatchObject({
+      id: "",
+      project: "cdktf-mesos",
+    });
   });
 
   it("is a folder that its own stack creates before the task, and releases after it", () => {

@@ -28,7 +28,7 @@ export function stackCommand(
           ? "check that the states can move to a changed backend"
           : "copy the states to a changed backend first",
       )
-      .option("--force-state", "go on although the masters' copy of the state is outdated or differs")
+      .option("--force-state", "go on although the masters' records of the stack are outdated or differ")
       // the library's scripts read it too
       .on("option:force-state", () => (process.env.CDKTF_MESOS_FORCE_STATE = "true"))
       .option("--parallelism <number>", "resources to work on at once (default: 40 to 128)", parallelism)

@@ -3,6 +3,7 @@ import {
   type Claims,
   leftoverLines,
   leftoversOf,
+  leftoversToDestroy,
 } from "../../../cli/deploy/leftovers/rules";
 
 const owner = (id: string, project = "shop", stack = "pr-5") => ({ id, stack, project });
@@ -71,5 +72,31 @@ describe("the leftovers of a stack", () => {
     const tasks = [task("web"), task("worker"), task("moved", owner("1"), true)];
 
     expect(found(stack(), { tasks }, true)).toEqual(["worker"]);
+  });
+});
+
+describe("a stack of a program that only imports the cluster", () => {
+  const importer = (declared: string[], id = "") =>
+    stack({ owner: { ...owner(id), isImporter: true }, declared });
+  const claims = { tasks: [task("web"), task("worker")], volumes: [volume("data")] };
+
+  it("has lost the state that has exactly its tasks", () => {
+    expect(leftoversToDestroy(importer(["web", "worker"]), claims, false)).toMatchObject(claims);
+  });
+
+  it.each([[["web"]], [["web", "worker", "mail"]]])("needs consent to destroy it with %j", (declared) => {
+    expect(() => leftoversToDestroy(importer(declared), claims, false)).toThrow(
+      /runs web, worker\..*destroy pr-5 --force-state$/,
+    );
+    expect(leftoversToDestroy(importer(declared), claims, true)).toMatchObject(claims);
+  });
+
+  it("takes nothing from a copy, which may have taken over all its tasks", () => {
+    const nothing = { owners: [], tasks: [], volumes: [] };
+
+    expect(leftoversToDestroy(importer(["web", "worker"], "2"), claims, true)).toMatchObject(nothing);
+    expect(leftoversToDestroy(importer(["api"]), claims, true)).toMatchObject(nothing);
+    expect(found(importer(["web"]), claims, true)).toEqual([]);
+    expect(found(importer(["web"]), { volumes: claims.volumes })).toEqual([]);
   });
 });

@@ -263,4 +263,15 @@ describe("a stack whose state was lost", () => {
 
     expect(await claims()).toEqual(expected);
   });
+
+  it("takes only what it declares if it imports the cluster, because it may be a copy", async () => {
+    await deploy("1/pr-5", "shop", "web", "worker");
+    master.files.put(`${UPLOADS}/amendments`, "web {}\n");
+    await run("amend-services", `${UPLOADS}/amendments`, "--owner=2/pr-5", "--importer=shop");
+
+    expect((await master.request("claims", {})).result).toMatchObject([
+      ["web", { id: "2", project: "shop", isImporter: true }],
+      ["worker", { id: "1" }],
+    ]);
+  });
 });

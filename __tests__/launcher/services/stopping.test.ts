@@ -277,7 +277,7 @@ it.each([
 
 it.each([
   ["stop-service", "NAME..."],
-  ["amend-services", "FILE [--owner=OWNER [--project=ID] [JOB]...]"],
+  ["amend-services", "FILE [--owner=OWNER [--project=ID|--importer=ID] [JOB]...]"],
 ])("%s prints its usage", async (command, usage) => {
   expect(await master.command(command, [])).toEqual({
     code: 2,

@@ -5,6 +5,7 @@ import { mastersOf } from "../../../client/cluster/launcher";
 import { resultsOf } from "../../../client/cluster/launcher/masters";
 import type { ClusterOutput } from "../../../client/cluster/outputs/cluster-outputs";
 import { newSignature } from "../../../client/cluster/releases/checkout";
+import { isForced } from "../../../client/cluster/state-copy/keep-state";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { releaseCommand } from "../../../client/cluster/volumes/release-command";
@@ -26,6 +27,7 @@ import {
   leftoverLines,
   type Leftovers,
   leftoversOf,
+  leftoversToDestroy,
 } from "./rules";
 
 /** The leftovers on one cluster. */
@@ -72,11 +74,11 @@ export async function leftAtDestroy(
       one.cluster === name ? (stepInput(one.block, "release-volume") ?? []) : [],
     );
     const volumes = release.some(({ isOnAws }) => !isOnAws) ? await volumeClaims(cluster) : [];
-    const left = leftoversOf(stack, { tasks, volumes });
+    const left = leftoversToDestroy(stack, { tasks, volumes }, isForced());
     if (left.doubtful.length > 0)
       warn(
-        `${[...new Set(left.doubtful)].join(", ")} will stay: they belong to a stack ${planned.name} that has no task in common with this program. ` +
-          "If it is this stack, destroy it from a checkout that declares one of them",
+        `${[...new Set(left.doubtful)].join(", ")} will stay: they belong to another state of a stack ${planned.name}, perhaps in a copy of the project. ` +
+          "If it is this stack, destroy it again from a checkout that declares them",
       );
     if (left.tasks.length > 0 && release.some(({ isOnAws }) => isOnAws))
       warn(

@@ -1,6 +1,7 @@
 /** Finds the tasks and volumes that a stack has on a cluster, and that its state does not know, as after a deploy whose state was lost. */
 import { posix } from "node:path";
 import { stepInput } from "../../../client/stacks/template";
+import { COMMAND } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { type Claim, isNamesake, statesOf, type VolumeClaim } from "../../../lib/contracts/claims";
 import type { Owner } from "../../../lib/contracts/requests/deploys";
@@ -17,7 +18,7 @@ export interface Claims {
 export interface Leftovers extends Claims {
   /** The stack, with the id of each of its states that has one of these tasks. */
   readonly owners: readonly Owner[];
-  /** The tasks of a stack with the same name and project, but with no task in common. It may be that of a copied project. */
+  /** The tasks of a stack with the same name and project, but with other tasks. It may be that of a copied project. */
   readonly doubtful: readonly string[];
 }
 
@@ -36,7 +37,7 @@ export interface Belongings {
 /**
  * @param program the stack's resources on the cluster
  * @param changes those in its plan
- * @returns undefined if the cluster has `forget`, or if no claim can be recognized as this stack's
+ * @returns undefined if the cluster has `forget`
  */
 export function belongingsOf(program: readonly Change[], changes: readonly Change[]): Belongings | undefined {
   const tasks = program.find(stopsTasks)?.block;
@@ -45,7 +46,6 @@ export function belongingsOf(program: readonly Change[], changes: readonly Chang
   if (owner === undefined) return undefined;
   const state = changes.filter(({ before }) => before !== undefined);
   const id = state.find(({ metadata }) => metadata.removes?.kind === "launcher")?.before?.id;
-  if (id === undefined && owner.project === undefined) return undefined;
   return {
     owner: { ...owner, id: (id ?? "") as string },
     declared: Object.keys(tasks?.for_each ?? {}),
@@ -68,14 +68,37 @@ export function leftoversOf(stack: Belongings, claims: Claims, stays = false): L
   const doubtful = claims.tasks.flatMap(([name, one]) =>
     isNamesake(owner, one) && !states.has(one.id) ? name : [],
   );
+  // Without tasks, nothing tells an importer's volumes from those of its copy.
+  const hasVolumes = doubtful.length === 0 && (!owner.isImporter || own.length > 0);
   return {
     doubtful,
     owners: [...new Set(own.map(([, { id }]) => id))].map((id) => ({ ...owner, id })),
     tasks: [...new Map(own)].filter(([name]) => !isMoving(name)),
     volumes: claims.volumes
-      .filter((one) => doubtful.length === 0 && isNamesake(owner, one) && !recorded.includes(one.record))
+      .filter((one) => hasVolumes && isNamesake(owner, one) && !recorded.includes(one.record))
       .map((one) => (kept.includes(posix.basename(one.folder)) ? { ...one, fate: "keep" } : one)),
   };
+}
+
+/**
+ * The leftovers that a destroy removes.
+ *
+ * @param isForced whether the user says that no copy of the program runs on the cluster
+ * @throws Error if the stack has no state, and tasks that it declares would go on running
+ */
+export function leftoversToDestroy(stack: Belongings, claims: Claims, isForced: boolean): Leftovers {
+  const { owner, declared } = stack;
+  if (owner.id !== "") return leftoversOf(stack, claims);
+  const left = leftoversOf(
+    isForced ? { ...stack, owner: { ...owner, isImporter: undefined } } : stack,
+    claims,
+  );
+  if (!left.doubtful.some((name) => declared.includes(name))) return left;
+  throw new Error(
+    `${owner.stack} has no state here, but a stack of that name runs ${printable([...new Set(left.doubtful)].join(", "))}. ` +
+      "This program declares other tasks, so that stack may belong to a copy of the project. " +
+      `If it is this stack, run: npx ${COMMAND} destroy ${owner.stack} --force-state`,
+  );
 }
 
 /** The part of a plan that lists them. */

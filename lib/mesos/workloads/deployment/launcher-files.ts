@@ -75,14 +75,14 @@ export class LauncherFiles {
     const { launcher, props } = this;
     const upload = `${UPLOADS}/launcher`;
     const args = `${launcher.root} ${launcher.hosts.length}`;
-    const { id, stack, project } = launcher.teardown.owner;
+    const { id, stack, project, isImporter } = launcher.teardown.owner;
     const owner = `--owner=${id}/${stack}`;
     const jobs = Lazy.stringValue({ produce: () => ["", ...launcher.teardown.jobs].join(" ") });
     return [
       uploadDirectory(folder, upload, {
         after: [
           `mkdir -p -m 700 ${upload}/etc`,
-          `echo ${owner}${project ? ` --project=${project}` : ""}${jobs} >${upload}/etc/owner`,
+          `echo ${owner} --${isImporter ? "importer" : "project"}=${project}${jobs} >${upload}/etc/owner`,
           ...(guestOn(launcher.node.scope as Construct) ? [`echo ${owner} >${upload}/etc/guest`] : []),
         ],
       }),

@@ -65,7 +65,7 @@ export class Teardown extends Construct {
   /** Those of them that are jobs. */
   public readonly jobs = new Set<string>();
   private readonly reach: readonly ITerraformDependable[];
-  private readonly project?: string;
+  private readonly project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
   private readonly stack = asWord(TerraformStack.of(this).node.id);
   private readonly masters: OnMasters;
   private launcher?: TerraformData;
@@ -76,14 +76,12 @@ export class Teardown extends Construct {
     private readonly props: TeardownProps,
   ) {
     super(scope, id);
-    if (props.isOfCreator)
-      this.project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
     this.masters = { access: storedAccess(this, props.ssh), root: stored("root") };
     this.reach = props.reach;
     if (props.agents.length > 0) this.reach = [...props.reach, this.moveTasks(props.agents)];
     const { stack, names, jobs } = this;
     const elsewhere = registerTasks(this, { cluster: clusterKey(props), stack, names, jobs });
-    const owner = { id: '${try(self.output.owner, "")}', stack, project: this.project };
+    const owner = { ...this.owner, id: '${try(self.output.owner, "")}' };
     const removal = () => ({
       ...this.masters,
       ...props.release(),
@@ -118,7 +116,8 @@ export class Teardown extends Construct {
 
   /** The stack as the masters know it, once it has a launcher. A renamed stack keeps the id of that resource, which no other stack has. */
   public get owner(): Owner {
-    return { id: this.launcher?.getStringAttribute("id") ?? "", stack: this.stack, project: this.project };
+    const [{ stack, project }, id] = [this, this.launcher?.getStringAttribute("id") ?? ""];
+    return { id, stack, project, ...(!this.props.isOfCreator && { isImporter: true }) };
   }
 
   /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */

@@ -57,7 +57,8 @@ export class HostVolumes extends Volumes {
     const record = new TerraformData(volume, "Record", {
       dependsOn: [agent.scripts],
       provisioners: agent.runAll([
-        ...(stack ? [`inherit ${folder} ${stack}`] : []),
+        // The claim may be that of an importer's copy, which still uses the data.
+        ...(stack && !claimant.isImporter ? [`inherit ${folder} ${stack}`] : []),
         ...(checksName ? [`check-name ${resource} ${folder} ${data}`] : []),
         `create ${folder} ${data} \${self.id}`,
         ...(stack ? [`claim ${folder} ${stack} ${resource} ${fate} \${self.id}`] : []),

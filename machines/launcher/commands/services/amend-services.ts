@@ -32,12 +32,13 @@ import { kindOf } from "./remove-services";
  * The upload has a line for each service and job: its name and its amendment. The arguments say which of them are jobs.
  */
 export const amendServices: Command = {
-  usage: "FILE [--owner=OWNER [--project=ID] [JOB]...]",
+  usage: "FILE [--owner=OWNER [--project=ID|--importer=ID] [JOB]...]",
   accepts: (args) => args.length >= 1,
   async run(context, args) {
     const [file = "", option = "", ...jobs] = args;
     const given = parseOwner(option.slice("--owner=".length));
-    const owner = given && { ...given, project: /^--project=(.+)/.exec(jobs[0] ?? "")?.[1] };
+    const [, kind, project] = /^--(project|importer)=(.+)/.exec(jobs[0] ?? "") ?? [];
+    const owner = given && { ...given, project, isImporter: kind === "importer" || undefined };
     const upload = context.files.read(file);
     if (upload === undefined) throw new Failure(`${file} is gone; deploy again`);
     const lines = upload.split("\n").filter((one) => one !== "");
