@@ -1,10 +1,11 @@
 /** Applies the guard on data to a plan. */
 import { type DataLoss, recordedServices, recordText } from "../../lib/contracts/data-losses";
+import { asWord } from "../../lib/contracts/manifest-format";
 import { judgeData, requireKeptData, withManifests } from "../../client/cluster/data-guard";
-import { allResourcesOf, type Template } from "../../client/stacks/template";
+import { allResourcesOf, stepInput, type Template } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import { plannedCommits } from "./planned-commits";
-import { changesOf } from "./summary/changes";
+import { changesOf, resourcesOf } from "./summary/changes";
 import { dataRecordsOf } from "./summary/data-records";
 import { askAll, clustersToAsk } from "./summary/masters";
 
@@ -51,9 +52,13 @@ async function judgePlan(planned: PlannedStack, ask: typeof askAll, isDeployed: 
         clustersToAsk(planned).find(({ name }) => name === cluster),
         planned.folder,
       );
+      const manifest = resourcesOf(planned.template).find(
+        (one) => one.cluster === cluster && one.metadata.keepsManifest,
+      );
+      const project = stepInput(manifest?.block, "check-manifest")?.project;
       const isOwn = (task: string) => isDeployed(task, cluster);
       const { losses, versions } = judgeData(
-        await withManifests(records, planned.name, masters, isOwn),
+        await withManifests(records, { stack: asWord(planned.name), project }, masters, isOwn),
         isOwn,
       );
       return { losses: losses.map((loss) => ({ ...loss, cluster })), versions };

@@ -17,7 +17,7 @@ import {
   versionChanges,
   versionWarnings,
 } from "../../lib/contracts/database-versions";
-import { isManifestOf, latestManifests, type Manifest, asWord } from "../../lib/contracts/manifest-format";
+import { isManifestOf, latestManifests, type Manifest } from "../../lib/contracts/manifest-format";
 import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/requests";
 import type { Owner } from "../../lib/contracts/requests/deploys";
 import type { VolumeSpec } from "../../lib/contracts/task-spec";
@@ -40,6 +40,8 @@ export interface DataRecords {
 export type IsDeployed = (task: string) => boolean;
 
 const namesOf = (all: readonly ServiceData[]): string[] => all.map(({ task }) => task);
+const volumesOf = ({ mounts, store }: ServiceData) =>
+  [...mounts, ...(store ? [store] : [])].map(({ volume }) => volume);
 
 /**
  * Completes the records of a state with what the masters know: removed tasks, those that another stack runs, and those of a lost state.
@@ -48,7 +50,7 @@ const namesOf = (all: readonly ServiceData[]): string[] => all.map(({ task }) =>
  */
 export async function withManifests(
   { before, after, earlier }: DataRecords,
-  stack: string,
+  stack: Omit<Owner, "id">,
   ask: AskAll,
   isDeployed: IsDeployed = () => true,
 ): Promise<DataRecords> {
@@ -59,10 +61,16 @@ export async function withManifests(
     added.length === 0 ? [] : ask("declarations", {}),
   ]);
   const live = new Map(declarations.flat().map((one) => [one.name, one]));
-  const own = manifests.filter((one) =>
-    isManifestOf(one, { id: "", stack: asWord(stack) }, [...recorded, ...declared]),
+  const own = manifests.filter((one) => isManifestOf(one, { ...stack, id: "" }, [...recorded, ...declared]));
+  const mounted = new Set(after.flatMap(volumesOf));
+  // An unrelated project may have used the same name.
+  const isSameTask = (one: ServiceData, owner: Owner) =>
+    owner.project === stack.project ||
+    live.get(one.task)?.owners?.some((claim) => claim.stack === owner.stack) ||
+    volumesOf(one).some((volume) => mounted.has(volume));
+  const ofOthers = manifests.flatMap(({ owner, services }) =>
+    services.filter((one) => declared.has(one.task) && isSameTask(one, owner)),
   );
-  const ofOthers = manifests.flatMap(({ services }) => services).filter(({ task }) => declared.has(task));
   const kept = knownServices([...ofOthers, ...own.flatMap(({ services }) => services)]);
   const running = kept.filter(
     ({ task }) => live.has(task) && !recorded.has(task) && (declared.has(task) || before.length === 0),

@@ -9,6 +9,8 @@ export interface DeployStepInputs {
   /** Refuses an older commit, and a deploy after which a task would lack its data. It checks what its input has. */
   "check-manifest": Partial<OnMasters & OfRelease & OfRecord> & {
     readonly stack: string;
+    /** That of the stack's `Owner`. */
+    readonly project?: string;
     /** That of the record at the end of the last deploy, if it is known. */
     readonly deployedHash?: string;
     /** Whether its resource is being created, so this is no destroy. */

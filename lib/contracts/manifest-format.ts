@@ -1,4 +1,5 @@
 /** The masters keep a manifest for each stack. So the guard on data knows removed tasks, those of other stacks, and those of a lost state. */
+import { isNamesake } from "./claims";
 import type { ServiceData } from "./data-losses";
 import type { Owner } from "./requests/deploys";
 
@@ -20,17 +21,13 @@ export interface Manifest {
 }
 
 /**
- * Whether a manifest is that of a stack, whose state may be new. Stacks of two projects may have the same name, but not the same tasks.
+ * Whether a manifest is that of a stack, whose state may be new. That of a copied project has the same names, but other tasks.
  *
  * @param tasks those that the stack declares
  */
-export function isManifestOf(
-  { owner, services }: Manifest,
-  { id, stack }: Owner,
-  tasks: readonly string[],
-): boolean {
+export function isManifestOf({ owner, services }: Manifest, stack: Owner, tasks: readonly string[]): boolean {
   const names = new Set(tasks);
-  return owner.id === id || (owner.stack === stack && services.some(({ task }) => names.has(task)));
+  return owner.id === stack.id || (isNamesake(stack, owner) && services.some(({ task }) => names.has(task)));
 }
 
 /** The latest manifest of each stack, the oldest first. */

@@ -7,11 +7,12 @@ import { handOverFile } from "../../../machines/launcher/hand-over/files";
 import { definitionOf } from "../../launcher/support/mesos-state";
 import { TestHost } from "../../launcher/support/test-host";
 
-const SHOP = { id: "1", stack: "shop" };
+const SHOP = { id: "1", stack: "shop", project: "shop" };
+const BLOG = { id: "3", stack: "blog", project: "blog" };
 
-const entry = (task: string, folder: string): ServiceData => ({
+const entry = (task: string, folder: string, volume = "data"): ServiceData => ({
   task,
-  mounts: [{ path: "/data", kind: "volume", volume: "data", folder }],
+  mounts: [{ path: "/data", kind: "volume", volume, folder }],
   imagePaths: [],
   otherPaths: [],
 });
@@ -27,8 +28,8 @@ async function deploy(owner: typeof SHOP, ...services: ServiceData[]): Promise<v
 }
 
 /** The folders that a deploy of the stack would leave behind. */
-async function lost(before: ServiceData[], after: ServiceData[], stack = "shop"): Promise<unknown[]> {
-  const { losses } = judgeData(await withManifests({ before, after, earlier: [] }, stack, ask));
+async function lost(before: ServiceData[], after: ServiceData[], owner = SHOP): Promise<unknown[]> {
+  const { losses } = judgeData(await withManifests({ before, after, earlier: [] }, owner, ask));
   return losses.map(({ from }) => from?.folder);
 }
 
@@ -42,6 +43,19 @@ describe("a service that was removed some deploys ago", () => {
   it("must return with its folder", async () => {
     expect(await lost([WEB], [WEB, entry("db", "new")])).toEqual(["old"]);
     expect(await lost([WEB], [WEB, DB])).toEqual([]);
+  });
+
+  it.each(["blog", "shop"])("leaves its name to another project's stack %s", async (stack) => {
+    const [owner, db] = [{ ...BLOG, stack }, entry("db", "", "posts")];
+    expect(await lost([], [db], owner)).toEqual([]);
+
+    await deploy(owner, db);
+    expect(await lost([WEB], [WEB, entry("db", "new")])).toEqual(["old"]);
+  });
+
+  it("must keep its data in another stack of its project, and in a project that mounts its volume", async () => {
+    expect(await lost([], [entry("db", "", "posts")], { ...BLOG, project: "shop" })).toEqual(["old"]);
+    expect(await lost([], [entry("db", "new")], BLOG)).toEqual(["old"]);
   });
 
   it("is known to the successor of the master, and to its successor", async () => {
@@ -59,7 +73,7 @@ describe("a service that was removed some deploys ago", () => {
 
   it("is forgotten with its stack, whose data may be deleted, and not with another one", async () => {
     master.install(definitionOf("other-1-20260101000000"));
-    await ask("uninstall-launcher", { owner: { id: "2", stack: "shop" }, declared: ["blog"] });
+    await ask("uninstall-launcher", { owner: { ...SHOP, id: "2" }, declared: ["blog"] });
     expect(await lost([], [entry("db", "new")])).toEqual(["old"]);
 
     await ask("uninstall-launcher", { owner: SHOP, declared: [] });
@@ -70,11 +84,15 @@ describe("a service that was removed some deploys ago", () => {
 describe("a running service that the state lacks", () => {
   beforeEach(async () => {
     await deploy(SHOP, DB, WEB);
-    for (const name of ["db", "web"]) master.install(definitionOf(`${name}-1-20260101000000`));
+    for (const name of ["db", "web"]) {
+      master.install(definitionOf(`${name}-1-20260101000000`));
+      master.files.put(`${master.paths.root}/owners/${name}`, JSON.stringify([{ ...SHOP, kind: "service" }]));
+    }
   });
 
   it("keeps its folder when it moves to another stack", async () => {
-    expect(await lost([], [entry("db", "new")], "blog")).toEqual(["old"]);
+    expect(await lost([], [entry("db", "new")], BLOG)).toEqual(["old"]);
+    expect(await lost([], [entry("db", "", "posts")], BLOG)).toEqual(["old"]);
   });
 
   it("is recognized under a new name after the state was lost", async () => {
@@ -95,7 +113,7 @@ describe("a running service that the state lacks", () => {
 it("the state decides alone if no master answers", async () => {
   const records = { before: [DB], after: [entry("db", "new")], earlier: [] };
 
-  expect(judgeData(await withManifests(records, "shop", async () => [])).losses).toHaveLength(1);
+  expect(judgeData(await withManifests(records, SHOP, async () => [])).losses).toHaveLength(1);
 });
 
 it("an environment deploys while production's launcher is too old for manifests", async () => {

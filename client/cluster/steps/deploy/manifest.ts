@@ -13,6 +13,7 @@ import {
 } from "../../../../lib/contracts/data-losses";
 import type { DeployStepInputs, OfRecord } from "../../../../lib/contracts/deploy-steps";
 import { sha256 } from "../../../../lib/contracts/hash";
+import { asWord } from "../../../../lib/contracts/manifest-format";
 import {
   type AskAll,
   type DataRecords,
@@ -56,7 +57,7 @@ export async function checkManifest(input: Check): Promise<void> {
 }
 
 async function check(
-  { stack, sources, record, deployedHash, only, isCreation }: Check,
+  { stack, project, sources, record, deployedHash, only, isCreation }: Check,
   ask: AskAll = async () => [],
 ): Promise<void> {
   const warn = (text: string): void => report({ text: `WARNING: ${text}` });
@@ -66,7 +67,7 @@ async function check(
   const recorded = new Set(stored.before.map(({ task }) => task));
   const isDeployed = (task: string) => (only?.includes(task) ?? true) && !(isChecked && recorded.has(task));
   if (!stored.after.some(({ task }) => isDeployed(task))) return;
-  const records = await withManifests(stored, stack, ask, isDeployed);
+  const records = await withManifests(stored, { stack: asWord(stack), project }, ask, isDeployed);
   const { losses, versions } = judgeData(records, isDeployed);
   // `move-data` applies a plan with these losses once it has copied the data.
   const left = losses.filter((loss) => !isChecked || !(isMovable(loss) || getsOtherVolume(loss)));

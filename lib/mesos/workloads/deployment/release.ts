@@ -21,8 +21,8 @@ const gates = new WeakSet<TerraformElement>();
  * creation comes last and records the deploy. No commit is part of the stack.
  */
 export class Release {
-  /** The record of data, if the stack has one. */
-  public record?: OfRecord["record"];
+  /** The record of data, if the stack has one, and the project that finds its manifest. */
+  public record?: OfRecord & { readonly project?: string };
 
   private readonly folders = new Map<string, string>();
   private resource?: TerraformData;
@@ -63,7 +63,7 @@ export class Release {
       ssh,
       root,
       forget: this.forget(),
-      own: { record: Lazy.stringValue({ produce: () => this.record?.hash ?? "" }) },
+      own: { record: Lazy.stringValue({ produce: () => this.record?.record.hash ?? "" }) },
       // `replace_triggered_by` misses resources that come or go.
       triggersReplace: {
         resources: Lazy.stringValue({ produce: () => sha256(addresses().join()).slice(0, 16) }),
@@ -81,7 +81,7 @@ export class Release {
           access,
           root: stored("root"),
           ...this.inputFor(),
-          record: this.record,
+          ...this.record,
           deployedHash: '${try(self.output.record, "")}',
         })),
       ],

@@ -124,7 +124,7 @@ export class Teardown extends Construct {
   public addLauncher(): TerraformData {
     const removal = () => ({
       ...this.masters,
-      owner: { id: "${self.id}", stack: this.stack },
+      owner: { ...this.owner, id: "${self.id}" },
       declared: this.names,
     });
     const launcher = this.create("Launcher", localStep(this, "remove-launcher", removal), {

@@ -3,6 +3,7 @@ import { Lazy } from "cdktf";
 import { type DataMount, RECORD_KEY, recordText, type ServiceData } from "../../../contracts/data-losses";
 import type { OfRecord } from "../../../contracts/deploy-steps";
 import { sha256 } from "../../../contracts/hash";
+import type { Owner } from "../../../contracts/requests/deploys";
 import { childOf } from "../../../private/shared-children";
 import { TerraformData } from "../../../private/terraform-data";
 import { withMetadata } from "../../../private/with-metadata";
@@ -33,7 +34,7 @@ export class DataRecord extends TerraformData {
   }
 
   private readonly removals = new Set<TerraformData>();
-  private readonly ofSteps: OfRecord & { readonly stack: string };
+  private readonly ofSteps: OfRecord & Omit<Owner, "id">;
 
   private constructor(
     launcher: Launcher,
@@ -43,7 +44,7 @@ export class DataRecord extends TerraformData {
     super(launcher, ID, {});
     const text = () => recordText(services.values());
     const record = { name: this.friendlyUniqueId, hash: Lazy.stringValue({ produce: () => sha256(text()) }) };
-    this.ofSteps = { stack: launcher.owner.stack, record };
+    this.ofSteps = { stack: launcher.owner.stack, project: launcher.owner.project, record };
     const manifest = new TerraformData(launcher, "Manifest", {
       triggersReplace: {
         hash: record.hash,
@@ -62,7 +63,7 @@ export class DataRecord extends TerraformData {
     // A deploy that an agent refuses changes no service. The next one must make the same comparison.
     launcher.agentCheck.hold(this);
     launcher.agentCheck.follow(manifest);
-    launcher.release.record = record;
+    launcher.release.record = { record, project: launcher.owner.project };
   }
 
   /** A deploy that fails leaves no `Release`, and Terraform removes things without waiting for the check. */
