@@ -29,7 +29,7 @@ export function portTable(ports: readonly PortState[]): string[] {
 }
 
 /** The first networks of a list, and the number of the others. */
-function networksText(cidrs: readonly string[]): string {
+export function networksText(cidrs: readonly string[]): string {
   const more = cidrs.length - SHOWN_NETWORKS;
   return cidrs.slice(0, SHOWN_NETWORKS).join(" ") + (more > 0 ? ` and ${more} more` : "");
 }

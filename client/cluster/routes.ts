@@ -1,9 +1,10 @@
+import { admittedBy, NOBODY } from "../../lib/contracts/exposure";
 import { CERTIFICATE_DAYS } from "../../lib/contracts/router";
 import { COMMAND } from "../terminal/print";
 import { milliseconds, textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
-import type { PortState } from "./published-ports";
+import { networksText, type PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";
 import { onEach } from "./ssh/run";
 import { ASKED_AGENTS } from "./volumes/volume-states";
@@ -17,6 +18,11 @@ export interface RouteState {
   readonly certificate: string;
   /** When its certificate expires, in seconds since 1970; null without one. */
   readonly certificateEnd: number | null;
+  /** Its guards on the routers, which after a rollback may be those of both versions. An older router reports none. */
+  readonly hasPassword?: boolean;
+  readonly hasRateLimit?: boolean;
+  /** The only networks that it admits; null if it admits all that the cluster does. */
+  readonly cidrs?: readonly string[] | null;
   /** Number of responses since the last reload, by their class, like `2xx`. */
   readonly responses: Readonly<Record<string, number>>;
   /** Time until the task begins to answer: the average of the last requests, and the longest since the last reload. */
@@ -64,7 +70,7 @@ export function ipv6Addresses(reports: readonly RouterReport[]): string[] {
   return reports.flatMap((report) => (report.routes?.length ? (report.ipv6Addresses ?? []) : []));
 }
 
-/** Each route once, with the requests of all routers. */
+/** Each route once, with the requests of all routers, and the guards that all of them apply. */
 export function routeStates(reports: readonly RouterReport[]): RouteState[] {
   const sums = new Map<string, RouteState>();
   for (const state of reports.flatMap(({ routes = [] }) => routes)) {
@@ -81,6 +87,9 @@ function sumOf(one: RouteState, other: RouteState): RouteState {
   );
   return {
     ...one,
+    hasPassword: one.hasPassword && other.hasPassword,
+    hasRateLimit: one.hasRateLimit && other.hasRateLimit,
+    cidrs: one.cidrs && other.cidrs && [...new Set([...one.cidrs, ...other.cidrs])],
     responses: Object.fromEntries(classes),
     averageMs: (one.averageMs * first + other.averageMs * second) / (first + second || 1),
     longestMs: Math.max(one.longestMs, other.longestMs),
@@ -94,12 +103,24 @@ function requests({ responses }: RouteState): number {
 /** Table of routes for people; no lines if there are none. */
 export function routeTable(routes: readonly RouteState[]): string[] {
   if (routes.length === 0) return [];
+  const hasGuards = routes.some(guardsText);
   const rows = routes.map((state) => [
     ...[state.route, state.task, String(requests(state)), String(state.responses["5xx"] ?? 0)],
     ...[state.averageMs, state.longestMs].map((time) => (requests(state) === 0 ? "-" : milliseconds(time))),
     state.certificateEnd === null ? "-" : dateOf(state.certificateEnd),
+    ...(hasGuards ? [guardsText(state) || "-"] : []),
   ]);
-  return textTable(["route", "task", "requests", "errors", "average", "longest", "HTTPS until"], rows);
+  const titles = ["route", "task", "requests", "errors", "average", "longest", "HTTPS until"];
+  return textTable(hasGuards ? [...titles, "guards"] : titles, rows);
+}
+
+function guardsText({ hasPassword, hasRateLimit, cidrs }: RouteState): string {
+  const guards = [...(hasPassword ? ["password"] : []), ...(hasRateLimit ? ["rate limit"] : [])];
+  const admitted = admittedBy(cidrs ?? undefined);
+  if (admitted.every((one) => one === NOBODY)) guards.push("admits nobody");
+  else if (!admittedBy().every((all) => admitted.includes(all)))
+    guards.push(`only ${networksText(admitted)}`);
+  return guards.join(", ");
 }
 
 function dateOf(seconds: number): string {

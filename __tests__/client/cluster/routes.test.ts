@@ -44,6 +44,21 @@ it("adds up the requests of all routers, and weighs their times", () => {
   ]);
 });
 
+it("shows the guards that all routers apply", () => {
+  const guarded = { hasPassword: true, hasRateLimit: true, cidrs: ["10.0.0.0/8"] };
+  const guardsOf = (...all: Partial<RouteState>[]) =>
+    routeTable(routeStates(all.map((one) => ({ host: "one", routes: [route(one)] })))).map((line) =>
+      line.split(/  +/).at(-1),
+    );
+
+  expect(guardsOf(guarded, guarded)).toEqual(["guards", "password, rate limit, only 10.0.0.0/8"]);
+  expect(guardsOf({ cidrs: ["0.0.0.0/32"] })).toEqual(["guards", "admits nobody"]);
+  expect(guardsOf(guarded, { cidrs: ["192.0.2.0/24"] })[1]).toBe("only 10.0.0.0/8 192.0.2.0/24");
+  expect(guardsOf(guarded, { hasPassword: true, cidrs: null })[1]).toBe("password");
+  expect(guardsOf({ cidrs: ["0.0.0.0/0"] })[0]).toBe("HTTPS until");
+  expect(guardsOf({ cidrs: ["::/0"] })[1]).toBe("only ::/0");
+});
+
 it("names a router that does not run, a missing certificate, and your own one two weeks before its end", () => {
   const always = [
     expect.stringMatching(/^the router of three does not run; /),

@@ -469,7 +469,22 @@ describe("router-status", () => {
       copies: 1,
       averageMs: expect.any(Number),
       longestMs: expect.any(Number),
+      hasPassword: false,
+      hasRateLimit: false,
+      cidrs: null,
     });
+  });
+
+  it("prints the guards that each route has now, but nothing of a password", async () => {
+    const output = await machine.output("router-status");
+
+    expect(JSON.parse(output).routes).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ route: "open.lan/admin", hasPassword: true, cidrs: null }),
+        expect.objectContaining({ route: "office.lan", hasPassword: false, cidrs: NETWORKS }),
+      ]),
+    );
+    expect(output).not.toMatch(/[0-9a-f]{64}/);
   });
 
   it("prints them as metrics", async () => {

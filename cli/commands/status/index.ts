@@ -89,7 +89,8 @@ and it shows agents by their addresses instead of their names.
   protection       enforce or report; absent if its service is not protected
   refused          of a service's first replica: the undeclared connections that
                    the service has tried in the last hour, each with its fix
-  routes           its routes, with their responses and times
+  routes           its routes, with their responses and times, and their guards
+                   hasPassword, hasRateLimit and cidrs
   traffic          its maintenance and the blocks, as in traffic --json
   published_ports  each with port, protocol, taskPort, cidrs, and copies (the
                    number of replicas that get new connections)

@@ -6,6 +6,9 @@ def certificate($router):
   elif .certificate == "automatic" and (.isPublic or $router.acmeServer != null | not) then "none"
   else .certificate end;
 
+# The only networks whose visitors pass a route, or null.
+def networks($router): if .hasDefaultCidrs then $router.defaultCidrs // .cidrs else .cidrs // $router.defaultCidrs end;
+
 # All routes of the input, each with its "task" and "copies", in the order in which the router tries them.
 def routes($router):
   [inputs | select(. != "") | capture("^(?<task>[^ ]+) (?<json>.*)$") | .task as $task | .json | fromjson | .copies as $copies
