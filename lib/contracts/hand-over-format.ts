@@ -2,6 +2,7 @@
 import type { Manifest } from "./manifest-format";
 import type { History } from "./release-format";
 import type { Owner } from "./requests/deploys";
+import type { Cause } from "./requests/operations";
 import type { Scale } from "./scale-format";
 import type { TrafficRule } from "./traffic-rules";
 
@@ -25,6 +26,8 @@ export interface HandOver {
   readonly pin?: string;
   /** Only present if it is stopped: since when, in seconds since 1970. Stored records have this name for `stoppedAt`. */
   readonly pausedAt?: number;
+  /** The operation that has stopped it. It counts only with `pausedAt`. */
+  readonly stoppedFor?: Cause;
   /** Only present if a deploy has removed it, and it serves until one succeeds: the stack that has had it. */
   readonly outgoingFrom?: Owner;
   /** The routes of such a service, which no deploy sends again. They are encrypted with the router's secret, in base64. */

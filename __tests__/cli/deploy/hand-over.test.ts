@@ -56,6 +56,17 @@ it("gives them to the new master once, without the stops of the replacement itse
   expect(received).toEqual([{ ...WEB, hash: "later" }]);
 });
 
+it("keeps the cause of an earlier stop, which the stop of the replacement overwrites", async () => {
+  const stopped = { ...WEB, pausedAt: 1, stoppedFor: { kind: "restore" } } as const;
+  records = [stopped];
+  await saveRecords(clusterOn("old"), async () => {
+    records = [{ ...WEB, pausedAt: 5, stoppedFor: { kind: "move" } }];
+  });
+  await passSavedRecords(clusterOn("new"));
+
+  expect(received).toEqual([stopped]);
+});
+
 it.each([
   ["is gone", "old", undefined],
   ["is a new one without records", "second", []],

@@ -67,6 +67,26 @@ describe.each([1, 3])("after the replacement of one of %i masters", (masters) =>
       expect([await launchesAfterDeploy(story, WEB), story.running]).toEqual([2, ["web-1:good-0"]]);
     }, masters));
 
+  it("a service and a job that an operation has stopped still name it, so it can start them", () =>
+    Story.play(async (story) => {
+      const [cause, generation] = [
+        { kind: "restore", person: "ann" } as const,
+        story.operator.nextGeneration(),
+      ];
+      await story.operator.deploy(WEB, false);
+      await story.operator.installJob(REPORT, generation);
+      for (const name of ["web", "report"]) await story.askAll("stop", { name, cause });
+      await replaceLeader(story);
+      await launchesAfterDeploy(story, WEB);
+      await story.operator.installJob(REPORT, generation);
+
+      for (const { result } of await story.askAll("declarations", {}))
+        expect(result?.map(({ stoppedFor }) => stoppedFor)).toEqual([cause, cause]);
+      await story.askAll("start", { name: "web", isOfOperation: true });
+      await story.world.sleep(100);
+      expect(story.running).toEqual(["web-1:good-0"]);
+    }, masters));
+
   it.each([
     [3, 1],
     [1, 3],

@@ -46,11 +46,11 @@ export async function saveRecords(cluster: DeployedCluster, stop?: () => Promise
   const last = before && ((await askRecords(cluster, true)) ?? before);
   const earlier = readSaved(savedFile(cluster));
   if (last === undefined) return earlier === undefined ? print(LOST) : undefined;
-  const stops = new Map(before?.map(({ name, pausedAt }) => [name, pausedAt]));
+  const stops = new Map(before?.map(({ name, pausedAt, stoppedFor }) => [name, { pausedAt, stoppedFor }]));
   // The master may be the new one of an interrupted run, which has not got them yet.
   const records = [
     ...(earlier !== undefined && hasNewMasters(cluster, earlier) ? earlier.records : []),
-    ...last.map((one) => ({ ...one, pausedAt: stops.get(one.name) })),
+    ...last.map((one) => ({ ...one, pausedAt: undefined, ...stops.get(one.name) })),
   ];
   const saved: Saved = { masters: idsOf(cluster), savedAt: Date.now(), records };
   writeWhole(savedFile(cluster), JSON.stringify(saved), { mode: 0o600, flush: true });

@@ -8,11 +8,13 @@ import { currentPinWord } from "../pins/current";
 import { readHandOver } from "./files";
 
 export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }: Job): HandOver {
+  const stop = readStop(host, jobFile(host, name, "stopped"));
   return {
     name,
     hash,
     pin: currentPinWord(host, name),
-    pausedAt: readStop(host, jobFile(host, name, "stopped"))?.at,
+    pausedAt: stop?.at,
+    stoppedFor: stop?.cause,
     job: { declaredAt, asked, former: formerHashes(host, name), runs: runs.map(lineOf).join("") },
   };
 }

@@ -12,6 +12,7 @@ import type { DesiredTask } from "../commands/services/wanted";
 import { readCompletion, writeCompletion } from "../model/completion";
 import { servedFile, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
+import { stopFileText } from "../model/stop";
 import { currentPinWord } from "../pins/current";
 import { routerSecret } from "../routes/router";
 import { installRoutes, routesFile } from "../routes/service-routes";
@@ -19,10 +20,10 @@ import { serveScales } from "../scaling/commands";
 import { readHandOver } from "./files";
 
 /** The state of a service that a deploy keeps, because it installs the same version after a master was replaced. */
-export interface Kept extends Pick<HandOver, "pausedAt">, NonNullable<HandOver["service"]> {}
+export interface Kept extends Pick<HandOver, "pausedAt" | "stoppedFor">, NonNullable<HandOver["service"]> {}
 
 export function serviceHandOver(host: Host, service: Service): HandOver {
-  const { name, wanted, isStopped, stoppedAt, scale, hasServed } = service;
+  const { name, wanted, isStopped, stoppedAt, stoppedFor, scale, hasServed } = service;
   const completions = Object.fromEntries(
     wanted.map(({ id, replica }) => [replica, readCompletion(host, id)]),
   );
@@ -34,6 +35,7 @@ export function serviceHandOver(host: Host, service: Service): HandOver {
     pin: currentPinWord(host, name),
     // After `--no-start`, the next deploy is meant to start it.
     pausedAt: isStopped && !host.files.exists(unstartedFile(host, name)) ? stoppedAt : undefined,
+    stoppedFor,
     outgoingFrom: outgoing,
     routes: routes && secret && encrypt(secret, routes.trimEnd()).toString("base64"),
     service: { completions, scale, hasServed },
@@ -69,6 +71,7 @@ export async function keptState(
     ...old.service,
     scale: isDeclared(scale) ? scale : undefined,
     pausedAt: isStarted ? undefined : old.pausedAt,
+    stoppedFor: old.stoppedFor,
   };
 }
 
@@ -81,7 +84,7 @@ async function runsSince({ launcher }: Context, name: string, time: number | und
 export async function keepState(
   context: Context,
   name: string,
-  { completions, scale, hasServed, pausedAt }: Kept,
+  { completions, scale, hasServed, pausedAt, stoppedFor }: Kept,
   desired: readonly DesiredTask[],
 ): Promise<void> {
   const { files } = context;
@@ -90,7 +93,8 @@ export async function keepState(
     if (completion !== undefined) writeCompletion(context, task, completion);
   }
   if (hasServed) files.write(servedFile(context, name), "");
-  if (pausedAt !== undefined) files.write(stoppedFile(context, name), `${pausedAt}\n`);
+  if (pausedAt !== undefined)
+    files.write(stoppedFile(context, name), stopFileText({ at: pausedAt, cause: stoppedFor }));
   if (scale === undefined) return;
   await serveScales(context);
   writeScale(context, name, scale);

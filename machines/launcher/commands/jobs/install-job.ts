@@ -24,6 +24,7 @@ import { isDamaged } from "../../model/damage";
 import { derive, hashOf } from "../../model/derivation";
 import { followsVolume, isSameWork } from "../../model/moves";
 import { dropFormerSharers } from "../../model/sharers";
+import { stopFileText } from "../../model/stop";
 import { pruneArchives } from "../../model/task-files";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
@@ -93,7 +94,9 @@ async function install(
     (continued ?? kept?.job)?.declaredAt ??
     (await startOfSchedule(context, { name: job, hash }, timeOfDeploy(context, generation, options)));
   const stoppedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
-  if (stoppedAt !== undefined) files.write(jobFile(context, job, "stopped"), `${stoppedAt}\n`);
+  const cause = options.staysStopped ? undefined : kept?.stoppedFor;
+  if (stoppedAt !== undefined)
+    files.write(jobFile(context, job, "stopped"), stopFileText({ at: stoppedAt, cause }));
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(
     jobFile(context, job, "job"),
