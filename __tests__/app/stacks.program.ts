@@ -493,7 +493,7 @@ describe("the stack sock-shop", () => {
   it("waits for machines and services as long as its variables say", () => {
     const resources: Block[] = resourcesOf(sockShop, NullResource);
     const starts = resources.filter((one) =>
-      JSON.stringify(stepInput(one, "start-service")?.limitSec)?.includes("var.task_timeout_sec"),
+      JSON.stringify(stepInput(one, "install-service")?.limitSec)?.includes("var.task_timeout_sec"),
     );
 
     expect(new Set(JSON.stringify(resources).match(/"timeout":"[^"]*"/g))).toEqual(

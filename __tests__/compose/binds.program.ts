@@ -166,7 +166,7 @@ describe("a large source", () => {
 
     const { stack } = declare("", {}, { ...project(), services });
 
-    expect(inputsIn(stack, "start-service")).toMatchObject([{ limitSec: 1800 }]);
+    expect(inputsIn(stack, "install-service")).toMatchObject([{ limitSec: 1800 }]);
   });
 
   it("leaves the choice in a new project", () => {

@@ -115,7 +115,7 @@ describe("depends_on", () => {
   const declared = (yaml: string): Declared => declare(yaml);
   /** For db, and then for init. */
   const startIsEnough = ({ stack }: Declared) =>
-    inputsIn(stack, "start-service").map(({ application }) => application?.started.join());
+    inputsIn(stack, "install-service").map(({ application }) => application?.started.join());
 
   it.each([
     ["depends_on: [db]", "blog-db"],

@@ -196,7 +196,7 @@ describe("of the variables", () => {
 
     expect(configuration).not.toMatch(/canary|Y2FuYXJ5/);
     expect(secrets).toEqual(["1", ...Object.values(variables)]);
-    const [step] = inputsIn(JSON.parse(configuration) as object, "start-service", "install-job");
+    const [step] = inputsIn(JSON.parse(configuration) as object, "install-service", "install-job");
     expect(step?.secretFiles.map(([name]) => JSON.parse(name) as string)).toEqual([...names, "ONE"]);
   });
 

@@ -16,7 +16,7 @@ const synth = (props: Partial<ComposeApplicationProps>, yaml = YAML): string =>
   Testing.synth(declare(yaml, {}, props).stack);
 
 const deploysIn = (template: Template): string[] =>
-  inputsIn(template, "start-service", "run-job", "end-update").map(
+  inputsIn(template, "install-service", "run-job", "end-update").map(
     ({ application }) => `${application?.name} ${application?.deploy}`,
   );
 
@@ -50,7 +50,7 @@ it("the masters learn which declarations have changed", () => {
 it("a service with its own startTimeoutSec gets all that time", () => {
   const { stack } = declare(YAML, {}, { services: { web: { startTimeoutSec: 300 } } });
 
-  expect(inputsIn(stack, "start-service")).toMatchObject([
+  expect(inputsIn(stack, "install-service")).toMatchObject([
     { limitSec: 300, givesUp: false },
     { limitSec: 600, givesUp: true },
   ]);
@@ -63,5 +63,5 @@ it.each([
   const stack = testStack();
   new MesosTask(stack, "Web", { cluster: testCluster(stack), taskName: "web", image: "web:1", ...props });
 
-  expect(inputsIn(stack, "start-service")[0]?.givesUp).toBe(givesUp);
+  expect(inputsIn(stack, "install-service")[0]?.givesUp).toBe(givesUp);
 });

@@ -168,7 +168,7 @@ function isRefusal(name: string, { named }: Case<string>, error: string): boolea
 /** The parts of each spec that the masters get. */
 function specsIn(configuration: Block): (readonly string[])[] {
   return Object.values<Block>(configuration.resource?.null_resource ?? {}).flatMap((block) => {
-    const parts = stepInput(block, "start-service", "install-job")?.spec;
+    const parts = stepInput(block, "install-service", "install-job")?.spec;
     return parts === undefined ? [] : [parts];
   });
 }

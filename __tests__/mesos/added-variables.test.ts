@@ -158,5 +158,5 @@ it("added variables replace those of a Compose file", () => {
 
   expect(sentSpec(resource).spec).toMatchObject({ environment: { A: "plain" } });
   expect(sentSpec(resource).spec?.secrets).toEqual({ B: { from: "ssm", id: "/b" }, C: { from: "upload" } });
-  expect(stepInput(resource, "start-service")?.secretFiles?.map(([name]) => name)).toEqual(['"C"']);
+  expect(stepInput(resource, "install-service")?.secretFiles?.map(([name]) => name)).toEqual(['"C"']);
 });

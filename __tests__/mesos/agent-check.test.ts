@@ -34,7 +34,7 @@ describe("the check of the agents", () => {
     });
 
     const installing = () =>
-      found.all.filter(({ args }) => stepInput(args, "start-service", "install-job", "run-job"));
+      found.all.filter(({ args }) => stepInput(args, "install-service", "install-job", "run-job"));
 
     it("runs once for each format", () => {
       expect(found.check?.args.triggers).toEqual({ needs: "format-7" });

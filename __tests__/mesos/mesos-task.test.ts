@@ -42,7 +42,7 @@ function token(): string {
 
 const GENERATION = '${formatdate("YYYYMMDDhhmmss", plantimestamp())}';
 
-const startOf = (resource: Block) => stepInput(resource, "start-service");
+const startOf = (resource: Block) => stepInput(resource, "install-service");
 
 describe("MesosTask", () => {
   it("has one step that starts it on all masters", () => {
@@ -509,7 +509,7 @@ describe("MesosTask with secrets", () => {
   }
 
   it("sends them in a step of their own, before the definition", () => {
-    expect(stepInput(secret(), "send-secrets")?.secrets).toEqual({
+    expect(stepInput(secret(), "stage-secrets")?.secrets).toEqual({
       PASSWORD: `\${sensitive(${exactSecret("var.password")})}`,
     });
     expect(startOf(secret())?.hasHeldSecrets).toBe(true);

@@ -52,7 +52,7 @@ function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
   const json = definitionsOf({ provisioner });
   const routes = routesOf({ provisioner });
-  const secrets = stepInput({ provisioner }, "send-secrets")?.secrets;
+  const secrets = stepInput({ provisioner }, "stage-secrets")?.secrets;
   return Object.fromEntries([
     ...(secrets ? [["secrets", JSON.stringify(secrets)]] : []),
     ...(routes ? [["routes", routes]] : []),

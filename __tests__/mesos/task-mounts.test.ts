@@ -160,7 +160,9 @@ describe("the files of a task", () => {
 
     const { text } = synthesized();
 
-    expect(inputsIn(JSON.parse(text) as object, "send-secrets")[0]?.files?.parts[0]).toContain("SecretFiles");
+    expect(inputsIn(JSON.parse(text) as object, "stage-secrets")[0]?.files?.parts[0]).toContain(
+      "SecretFiles",
+    );
     expect(text).toContain("base64encode(var.password)");
     expect(text).toContain(":parameter/shop/key");
     expect(text).toContain('"spec.environment.file_3": "${var.url}');

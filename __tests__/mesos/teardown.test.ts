@@ -84,14 +84,14 @@ describe("Teardown", () => {
       triggers_replace: "created in format 7",
       lifecycle: { ignore_changes: ["triggers_replace"] },
       provisioner: [
-        destroyer("remove-launcher", { owner: { id: "${self.id}", stack: "test" }, declared: [] }),
+        destroyer("uninstall-launcher", { owner: { id: "${self.id}", stack: "test" }, declared: [] }),
       ],
     });
   });
 
   it("names its services, as the launcher stays while another stack uses it", () => {
     expect(teardown({}, "web", "db").launcher.provisioner).toEqual([
-      destroyer("remove-launcher", { declared: ["web", "db"] }),
+      destroyer("uninstall-launcher", { declared: ["web", "db"] }),
     ]);
   });
 

@@ -111,7 +111,7 @@ describe.each([
     });
   });
 
-  it("is a folder that its own stack creates before the task, and releases after it", () => {
+  it("is a folder that its own stack creates before the task, and removes after it", () => {
     const cluster = refer(hosts);
     const data = volume(cluster);
     mount(cluster, data);
@@ -207,16 +207,16 @@ describe("the volumes of several stacks", () => {
   });
 
   it("are known to the stack that they may have left, which then deletes no folder", () => {
-    const release = (own: IMesosCluster, props: Partial<ClusterVolumeProps>) => {
+    const remove = (own: IMesosCluster, props: Partial<ClusterVolumeProps>) => {
       const cluster = imported(own);
       volume(cluster, { ...props, useKeptData: true });
       volume(cluster, { ...props, volumeName: "new", startEmpty: true });
       const { terraform_data: records } = synth(own).resource;
-      return stepInput(records[`${own.node.id}_Volumes_Removal`], "release-volume");
+      return stepInput(records[`${own.node.id}_Volumes_Removal`], "remove-volume");
     };
 
-    expect(release(hosts(testStack()), { deleteOnRemoval: true })?.kept).toEqual(["data"]);
-    expect(release(testCluster(testStack()), { sizeGiB: 1 })?.successors).toEqual([
+    expect(remove(hosts(testStack()), { deleteOnRemoval: true })?.kept).toEqual(["data"]);
+    expect(remove(testCluster(testStack()), { sizeGiB: 1 })?.successors).toEqual([
       { name: "data", stack: "shop", usesKeptData: true },
     ]);
   });

@@ -57,7 +57,7 @@ it("removes no service while a build fails, and builds nothing for a known image
   computer.command("stop-service", "");
   computer.command(
     "api",
-    apiScript(`known-images*) echo '["${deployed}"]' ;; release-service*) stop-service "$name"; echo {} ;;`),
+    apiScript(`known-images*) echo '["${deployed}"]' ;; remove-task*) stop-service "$name"; echo {} ;;`),
   );
   fs.cpSync(computer.path("bin"), computer.path("master/launcher/bin"), { recursive: true });
   expect(await terraform("apply")).toMatchObject({

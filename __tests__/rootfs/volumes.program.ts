@@ -219,7 +219,7 @@ describe("volumes", () => {
   });
 
   it("deletes no data that another stack has taken over", async () => {
-    const release = (...owner: string[]) =>
+    const remove = (...owner: string[]) =>
       sandbox.node("volumes", "release", "volume-db@nas", folder, "delete", ...owner);
     sandbox.command("curl", "exit 7");
     await sandbox.node("volumes", "create", folder, "empty", "old");
@@ -228,9 +228,9 @@ describe("volumes", () => {
 
     // The state of an earlier release has no owner.
     for (const owner of [["old"], []])
-      expect(await release(...owner)).toMatchObject({ code: EXIT_CODES.takenVolume });
+      expect(await remove(...owner)).toMatchObject({ code: EXIT_CODES.takenVolume });
     expect(existsSync(`${folder}/data/rows`)).toBe(true);
-    expect(await release("new")).toMatchObject({ code: 0, stdout: "" });
+    expect(await remove("new")).toMatchObject({ code: 0, stdout: "" });
     expect(existsSync(folder)).toBe(false);
   });
 
@@ -239,7 +239,7 @@ describe("volumes", () => {
       { id: "db-1", resources: { "volume-db@nas": 1 } },
       { id: "web-1", resources: { "shared-volume-db@nas": 0.001 } },
     ];
-    const release = (fate: string) => sandbox.node("volumes", "release", "volume-db@nas", folder, fate);
+    const remove = (fate: string) => sandbox.node("volumes", "release", "volume-db@nas", folder, fate);
     sandbox.write("volumes/home/db/data/rows", "");
     sandbox.write("agent", JSON.stringify({ frameworks: [{ executors: [{ tasks }] }] }));
     sandbox.write("master", JSON.stringify({ frameworks: [{ tasks: tasks.slice(0, 1) }] }));
@@ -248,15 +248,15 @@ describe("volumes", () => {
       'case $* in *:5051/state) cat "$HOME/agent" ;; *10.0.0.20:5050/state) cat "$HOME/master" ;; *) exit 7 ;; esac',
     );
 
-    expect(await release("delete")).toMatchObject({
+    expect(await remove("delete")).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("has not ended"),
     });
     sandbox.write("master", JSON.stringify({ frameworks: [{ tasks }] }));
-    expect(await release("keep")).toMatchObject({ code: 0, stderr: "" });
+    expect(await remove("keep")).toMatchObject({ code: 0, stderr: "" });
     expect(existsSync(sandbox.path("volumes/home/db/data/rows"))).toBe(true);
     sandbox.write("agent", "{}");
-    expect((await release("delete")).code).toBe(0);
+    expect((await remove("delete")).code).toBe(0);
     expect(existsSync(sandbox.path("volumes"))).toBe(false);
   });
 });

@@ -250,8 +250,8 @@ describe("SockShop", () => {
       });
 
       expect(shop.serviceNames).toHaveLength(NAMES.length);
-      expect(inputsIn(stack, "send-secrets")).toMatchObject([{ name: "carts" }]);
-      const specs = inputsIn(stack, "start-service").flatMap(({ spec }) => spec);
+      expect(inputsIn(stack, "stage-secrets")).toMatchObject([{ name: "carts" }]);
+      const specs = inputsIn(stack, "install-service").flatMap(({ spec }) => spec);
       expect(specs.join("")).toContain('"secretsVersion":"7"');
     });
 
@@ -296,7 +296,7 @@ describe("SockShop", () => {
 
     it("set their start timeout", () => {
       const seconds = (all: Record<string, Block>) =>
-        new Set(Object.values(all).map((block) => stepInput(block, "start-service")?.limitSec));
+        new Set(Object.values(all).map((block) => stepInput(block, "install-service")?.limitSec));
 
       expect(seconds(all)).toEqual(new Set([900]));
       expect(seconds(services({ startTimeoutSec: 30 }))).toEqual(new Set([30]));

@@ -64,7 +64,7 @@ export function connectionTo(number: number | string): Block {
 
 /** The spec that a resource sends to the masters, with `<N>` for each of its Terraform expressions. */
 export function sentSpec(block: Block): { spec?: TaskSpec; withExpressions(value: unknown): string } {
-  const parts = stepInput(block, "start-service", "install-job", "check-backup")?.spec ?? [];
+  const parts = stepInput(block, "install-service", "install-job", "check-backup")?.spec ?? [];
   const json = parts.map((part, at) => (at % 2 === 0 ? part : `"<${at}>"`)).join("");
   const expression = (at: string) =>
     parts[Number(at)]?.replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/s, "$${$1}") ?? "";

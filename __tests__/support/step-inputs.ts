@@ -14,5 +14,5 @@ export function inputsIn<Name extends StepName>(
 
 /** The specs of the services of a stack. Terraform's values in them must be within texts. */
 export function serviceSpecs(stack: TerraformStack | Template): TaskSpec[] {
-  return inputsIn(stack, "start-service").map(({ spec }) => JSON.parse(spec.join("")) as TaskSpec);
+  return inputsIn(stack, "install-service").map(({ spec }) => JSON.parse(spec.join("")) as TaskSpec);
 }

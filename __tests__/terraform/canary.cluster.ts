@@ -385,7 +385,7 @@ describeTerraform("a deploy with traceable secrets", () => {
     processes.stop();
     // what is looked for is found where it is
     const seen = [...processes.seen];
-    for (const program of ["mesos-execute", "send-secrets", "join-node", "fetch-secrets"]) {
+    for (const program of ["mesos-execute", "stage-secrets", "join-node", "fetch-secrets"]) {
       expect(seen.some((line) => line.includes(program))).toBe(true);
     }
     for (const canary of [...CANARIES, ...STORED_CANARIES]) {

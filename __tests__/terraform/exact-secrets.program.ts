@@ -78,7 +78,7 @@ describeTerraform("a secret from Terraform", () => {
       .readFileSync(join(directory, "uploaded"), "utf8")
       .trim()
       .split("\n")
-      .map((line) => stepIn(JSON.parse(line), "process")?.input as StepInputs["send-secrets"]);
+      .map((line) => stepIn(JSON.parse(line), "process")?.input as StepInputs["stage-secrets"]);
 
   /** Applies a task with secrets of these values. */
   async function applied(values: Record<string, string>, use: Use) {

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { holdingStarts } from "../../client/cluster/service-control";
+import { withStartsSuspended } from "../../client/cluster/service-control";
 import {
   askReplicas,
   replicaName,
@@ -78,7 +78,7 @@ async function kill(typed: string[], { signal = KILL, all = false }): Promise<vo
       if (signal === KILL) await stop(deployed, service);
     };
     // Otherwise the launcher would restart a replica between its end and the stop.
-    await (signal === KILL && running.length > 0 ? holdingStarts(deployed, deliver) : deliver());
+    await (signal === KILL && running.length > 0 ? withStartsSuspended(deployed, deliver) : deliver());
   }
 }
 

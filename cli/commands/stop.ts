@@ -67,7 +67,7 @@ async function remove(cluster: DeployedCluster, name: string): Promise<void> {
     );
   // No stack is this owner, so a master spares the task if a stack has taken it over meanwhile.
   const { missed } = await mastersOf(cluster).all(
-    "release-service",
+    "remove-task",
     {
       name,
       owner: { id: "nobody", stack: "nobody" },

@@ -8,7 +8,7 @@ import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";
 import { commandLine } from "./failure";
 import { withLosses } from "./failure/lost-hosts";
-import { JobRoom } from "./job-room";
+import { JobCapacity } from "./job-capacity";
 import { checkImages } from "./missing-images";
 import { moveStates } from "./move-states";
 import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
@@ -101,8 +101,8 @@ export async function deployStacks(
   if (options.migrateState) await moveStates(runners, true, signal);
   const known = await prepareAll(runners, signal);
   const results = new Results(session, runners);
-  const room = new JobRoom();
-  const hear = (line: string): void => [results, room].forEach((one) => one.hear(line));
+  const capacity = new JobCapacity();
+  const hear = (line: string): void => [results, capacity].forEach((one) => one.hear(line));
   const planner = new StackPlanner(session, choice, options);
   const early = planEarly(planner, known, signal);
   const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
@@ -147,7 +147,7 @@ export async function deployStacks(
   await results.print();
   if (!options.skipUrlCheck) await results.check([...choice.services.values()].flat());
   planner.moves.warn();
-  await room.warn(deployed, signal);
+  await capacity.warn(deployed, signal);
 }
 
 function needsQuestion(planned: DeployPlan, options: DeployOptions): boolean {

@@ -14,14 +14,14 @@ function firstOf(root: string, ...calls: readonly (readonly string[])[]): string
 const wordOf = ({ id, stack }: Owner): string => `${id}/${stack}`;
 
 /** The oldest launchers know no owners. */
-export function oldRelease(root: string, name: string, owner: Owner, successor?: Successor): string {
-  const release = [
+export function oldRemoveTask(root: string, name: string, owner: Owner, successor?: Successor): string {
+  const removal = [
     "release-service",
     name,
     wordOf(owner),
     ...(successor ? [`${successor.kind}:${successor.stack}`] : []),
   ];
-  const stop = firstOf(root, release, ["stop-service", name]);
+  const stop = firstOf(root, removal, ["stop-service", name]);
   // Failed deploys have left these in the user's home. A successor may be uploading them.
   const files = [name, `${name}.${owner.id}`].flatMap((base) =>
     ["json", "secrets", "routes", "files"].map((kind) => shellWord(`.cdktf-mesos/${base}.${kind}`)),

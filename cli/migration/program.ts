@@ -105,7 +105,7 @@ function mountsOf(summary: TaskSummary | undefined, { container }: Partial<TaskI
 
 /** A secret that the synth knows is in a file. */
 function valuesOf({ resource, spec }: Job, folder: string): Map<string, string | Buffer> {
-  const files = stepInput(resource.block, "start-service", "install-job")?.secretFiles ?? [];
+  const files = stepInput(resource.block, "install-service", "install-job")?.secretFiles ?? [];
   const secrets = files.flatMap(([quoted, file]) => {
     const name = JSON.parse(quoted) as string;
     const found = path.resolve(folder, file.replace("${path.module}", "."));

@@ -104,7 +104,7 @@ export function withUnstarted(whole: Template, services: readonly Pair[]): Templ
       const block = resource.block as Record<string, unknown>;
       block.depends_on = listOf(block.depends_on).filter((one) => !tasks.includes(String(one)));
       block.triggers = { ...(block.triggers as Block), unstarted: "yes" };
-      changeSteps(block, ["start-service"], () => ({ staysStopped: true, uploads: undefined }));
+      changeSteps(block, ["install-service"], () => ({ staysStopped: true, uploads: undefined }));
     }
   });
 }
@@ -119,7 +119,7 @@ export function withoutRepeats(
   return changed(whole, (resources) => {
     for (const resource of resources) {
       if (stopped.includes(resource.address))
-        changeSteps(resource.block, ["start-service"], () => ({ staysStopped: true }));
+        changeSteps(resource.block, ["install-service"], () => ({ staysStopped: true }));
       // A repository that is down must not hold up the migration.
       if (runs.includes(resource.address) || resource.metadata.checks !== undefined)
         Reflect.deleteProperty(resource.block ?? {}, "provisioner");

@@ -80,7 +80,7 @@ class Lease {
   public take(isRetry = false): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
     let wasHeld = false;
-    const answer = this.masters.answerOf(this.host, "hold-operation", this.operation, {
+    const answer = this.masters.answerOf(this.host, "acquire-lease", this.operation, {
       signal: this.signal,
       silenceSec: SILENCE_SEC,
       onLog: (line) => void (isRetry || progress(line)),

@@ -43,15 +43,18 @@ export async function printDependents(cluster: DeployedCluster, service: string)
     print(`${other} restarts too, within half a minute`);
 }
 
-/** Does some short work while the masters start no task. The work is also done if a master cannot be held. */
-export async function holdingStarts(cluster: DeployedCluster, work: () => Promise<void>): Promise<void> {
+/** Does some short work while the masters start no task. The work is also done if a master cannot suspend its starts. */
+export async function withStartsSuspended(
+  cluster: DeployedCluster,
+  work: () => Promise<void>,
+): Promise<void> {
   const end = new AbortController();
-  const hold = (master: string) =>
+  const suspend = (master: string) =>
     new Promise((done) =>
       mastersOf(cluster)
-        .on(master, "hold-starts", {}, { onEvent: done, signal: end.signal })
+        .on(master, "suspend-starts", {}, { onEvent: done, signal: end.signal })
         .then(done, done),
     );
-  await Promise.all(cluster.masters.map(hold));
+  await Promise.all(cluster.masters.map(suspend));
   await work().finally(() => end.abort());
 }

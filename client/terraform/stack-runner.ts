@@ -127,7 +127,7 @@ export class StackRunner {
 
   /** Whether it has services, which new masters must get too. */
   public get hasServices(): boolean {
-    return allResourcesOf(this.template).some(({ args }) => stepInput(args, "start-service") !== undefined);
+    return allResourcesOf(this.template).some(({ args }) => stepInput(args, "install-service") !== undefined);
   }
 
   /** The names of its sensitive variables whose values have decomposed letters. */

@@ -11,7 +11,7 @@ export interface Claim extends Owner {
 /** The folder on an agent of your own with a `VolumeClaim` for each volume of an environment that shares the cluster. */
 export const VOLUME_CLAIMS = "/etc/cdktf-mesos/volume-claims";
 
-/** A stack's claim on a volume, with the arguments that release it. */
+/** A stack's claim on a volume, with the arguments that remove it. */
 export interface VolumeClaim extends Omit<Owner, "id"> {
   readonly resource: string;
   readonly folder: string;

@@ -17,7 +17,7 @@ export interface DeployStepInputs {
     readonly isCreation?: boolean;
   };
   /** Gives the masters the record of data. */
-  "keep-manifest": OnMasters & OfRecord & { readonly owner: Owner };
+  "store-manifest": OnMasters & OfRecord & { readonly owner: Owner };
   /** Records a complete deploy. It never fails. */
   "record-release": OnMasters & OfRelease;
   /** Fails if no agent has the present format. */
@@ -26,9 +26,9 @@ export interface DeployStepInputs {
   /** The last step of a deploy. It also stops the services that have been renamed. */
   "drop-former-links": OnMasters & { readonly owner: Owner };
   /** Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. */
-  "send-secrets": OnMasters & SentSecrets & { readonly name: string; readonly owner: Owner };
+  "stage-secrets": OnMasters & StagedSecrets & { readonly name: string; readonly owner: Owner };
   /** Installs a service on all masters, and waits until it runs. */
-  "start-service": TaskInstallation &
+  "install-service": TaskInstallation &
     Pick<ServiceOptions, "givesUp"> &
     Update & { readonly limitSec: number };
   "install-job": JobInstallation;
@@ -49,11 +49,11 @@ export interface DeployStepInputs {
       /** The services of the stack, if its deploy ends with `drop-former-links`. A renamed one serves until then. */
       readonly declared?: readonly string[];
     };
-  "remove-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
+  "uninstall-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
   /** Moves the tasks of an agent that is about to be removed. It never fails. */
   "drain-agent": OnMasters & { readonly address: string };
   /** Waits until the task of a removed volume has ended, and keeps or deletes the data. */
-  "release-volume": VolumeRelease;
+  "remove-volume": VolumeRemoval;
 }
 
 /** Where the launchers are. */
@@ -87,7 +87,7 @@ export interface TaskInstallation extends OnMasters, OfRelease {
   readonly secretFiles: readonly (readonly [name: string, path: string])[];
   /** The archive with its `files`. */
   readonly archiveFile?: string;
-  /** Whether `send-secrets` has come before. */
+  /** Whether `stage-secrets` has come before. */
   readonly hasHeldSecrets?: boolean;
   /** For `deploy --no-start`. */
   readonly staysStopped?: boolean;
@@ -124,7 +124,7 @@ export interface ApplicationStep extends ApplicationDeploy {
 }
 
 /** A volume that has left the program, on its agent. */
-export interface VolumeRelease {
+export interface VolumeRemoval {
   readonly access: StepAccess;
   /** The folder of our scripts on the agent. */
   readonly root: string;
@@ -153,7 +153,7 @@ export const PINS_VARIABLE = "CDKTF_MESOS_PINS";
 export const BUILDS_VARIABLE = "CDKTF_MESOS_PLAN_BUILDS";
 
 /** Secrets in base64, by their names. */
-export interface SentSecrets {
+export interface StagedSecrets {
   readonly secrets: Readonly<Record<string, string>>;
   /** A piece of the JSON with those for `files`, in parts that fit into a variable. */
   readonly files?: { readonly offset: number; readonly parts: readonly string[] };

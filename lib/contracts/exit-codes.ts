@@ -11,7 +11,7 @@ export const EXIT_CODES = {
   missingVolume: 83,
   /** `check-host`: the host cannot become a node, and has none of our scripts. */
   unfitHost: 84,
-  /** `volumes`: another stack has taken the volume over, so it was not released. */
+  /** `volumes`: another stack has taken the volume over, so it was not removed. */
   takenVolume: 85,
   /** The step `check-downloads`: a program has no source, and no machine has our scripts yet. */
   missingDownload: 86,

@@ -67,7 +67,7 @@ beforeAll(() => {
       status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-replica requests)\\"/" ;;
       declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
       service-log*'["blog-db"],"lines":10'*) event '${JSON.stringify({ source: "blog-db-1 stdout", lines: Array.from({ length: 10 }, (_, index) => `${index + 1} | x`) })}' ;;
-      hold-starts*) sleep 0.2; echo HELD >>calls; event '"held"' ;;
+      suspend-starts*) sleep 0.2; echo SUSPENDED >>calls; event '"suspended"' ;;
       stop*) echo STOPPED >>calls ;;`)}
     case $* in
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
@@ -188,9 +188,9 @@ describe("kill", () => {
 
     expect(
       readFileSync(join(directory, "calls"), "utf8")
-        .match(/HELD|192\.0\.2\.7|STOPPED/g)
+        .match(/SUSPENDED|192\.0\.2\.7|STOPPED/g)
         ?.join(" "),
-    ).toMatch(/^HELD (192\S+ )+STOPPED$/);
+    ).toMatch(/^SUSPENDED (192\S+ )+STOPPED$/);
   });
 
   it.each([

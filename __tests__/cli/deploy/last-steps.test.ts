@@ -42,7 +42,7 @@ function deploy(named: string, edited = "db|init|other", triggers = {}) {
     );
   return {
     started: Object.fromEntries(
-      inputs("start-service").map(({ name, application }) => [name, application?.started.join()]),
+      inputs("install-service").map(({ name, application }) => [name, application?.started.join()]),
     ),
     last: inputs("end-update").map(({ only }) => only?.join() ?? "all"),
   };

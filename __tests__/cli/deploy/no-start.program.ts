@@ -101,7 +101,7 @@ it("sets up the cluster and installs everything, and leaves all starts to the ne
   const part = await withoutStart(await planVariant(first));
 
   expect(actions(part)).toEqual(["create db", "create web", "create worker1", "add migrate", "add nightly"]);
-  const stopped = [...callsOf(part, "start-service"), ...callsOf(part, "install-job")].map(
+  const stopped = [...callsOf(part, "install-service"), ...callsOf(part, "install-job")].map(
     ({ staysStopped = false }) => staysStopped,
   );
   expect(stopped).toEqual([true, true, true, false, true]);

@@ -141,7 +141,7 @@ export class World {
           withoutRepeats({ resource: { null_resource: tasksIn(template) } }, plans),
         )) {
           const job = stepInput(resource.block, "run-job")?.name;
-          const { name: service, staysStopped } = stepInput(resource.block, "start-service") ?? {};
+          const { name: service, staysStopped } = stepInput(resource.block, "install-service") ?? {};
           if (job !== undefined) this.ran.add(job);
           if (service === undefined || this.completed.has(service)) continue;
           // An installation returns to the declared number.

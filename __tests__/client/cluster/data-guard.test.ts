@@ -1,7 +1,7 @@
 /** The guard on data, with the manifests of a real launcher. */
 import { type AskAll, judgeData, nextManifest, withManifests } from "../../../client/cluster/data-guard";
 import { LauncherError } from "../../../client/cluster/launcher/session";
-import { keepManifest } from "../../../client/cluster/steps/deploy/manifest";
+import { storeManifest } from "../../../client/cluster/steps/deploy/manifest";
 import type { ServiceData } from "../../../lib/contracts/data-losses";
 import { handOverFile } from "../../../machines/launcher/hand-over/files";
 import { definitionOf } from "../../launcher/support/mesos-state";
@@ -24,7 +24,7 @@ const ask: AskAll = async (request, params) => [await master.on("master", reques
 
 async function deploy(owner: typeof SHOP, ...services: ServiceData[]): Promise<void> {
   const manifest = nextManifest((await ask("manifests", {})).flat(), owner, services);
-  await ask("keep-manifest", { manifest });
+  await ask("store-manifest", { manifest });
 }
 
 /** The folders that a deploy of the stack would leave behind. */
@@ -121,5 +121,5 @@ it("an environment deploys while production's launcher is too old for manifests"
     all: () => Promise.reject(new LauncherError("master", "bad-request", "unknown request")),
   };
 
-  await expect(keepManifest(launchers as never, { owner: SHOP } as never)).resolves.toBeUndefined();
+  await expect(storeManifest(launchers as never, { owner: SHOP } as never)).resolves.toBeUndefined();
 });

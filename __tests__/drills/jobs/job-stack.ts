@@ -142,8 +142,8 @@ export class JobStack {
 
   /** Asks all masters for a run, as `sock-shop run` does, without waiting for it. */
   public async ask(name: string): Promise<void> {
-    const time = await mustSucceed(await this.leader(), "sh", "-c", requestCommand("ask-run", { name }));
-    await this.onMasters(requestCommand("ask-run", { name, time: Number(time) }));
+    const time = await mustSucceed(await this.leader(), "sh", "-c", requestCommand("run-job", { name }));
+    await this.onMasters(requestCommand("run-job", { name, time: Number(time) }));
   }
 
   /** Installs a job, asks for a run, and waits until it has begun. */

@@ -43,10 +43,10 @@ async function install(name: string, job: Job): Promise<void> {
 /** Asks all masters for a run, as a deploy does, and returns its time. */
 async function ask(name: string): Promise<string> {
   const time = (
-    await cluster.nodes.mustRun(leader(), requestCommand("ask-run", { name, isOnce: true }))
+    await cluster.nodes.mustRun(leader(), requestCommand("run-job", { name, isOnce: true }))
   ).trim();
   for (const master of cluster.nodes.running.filter((one) => cluster.nodes.masters.includes(one)))
-    await cluster.nodes.bash(master, requestCommand("ask-run", { name, time: Number(time) }));
+    await cluster.nodes.bash(master, requestCommand("run-job", { name, time: Number(time) }));
   return time;
 }
 

@@ -63,7 +63,7 @@ class Disk {
     (await this.ask("missing-layers", { configuration: configurationOf(layers, architecture) })).result;
   /** @param earlier tags, the oldest first */
   public keep = (tag: string, ...earlier: string[]) =>
-    this.ask("keep-image", {
+    this.ask("retain-image", {
       image: imageOf(tag),
       versions: earlier.map((one, index) => ({ generation: `${index + 1}`, image: imageOf(one) })),
     });
@@ -301,7 +301,7 @@ describe("keep-images", () => {
       for (const file of ["images/manifests/web:a", "etc/deployed/web"])
         fs.utimesSync(join(disk.folder, "launcher", file), time, time);
       await add(configurationOf(["layer"]), "cdktf-mesos.local/db:b");
-      await disk.ask("keep-image", { image: "cdktf-mesos.local/db:b", versions: [] });
+      await disk.ask("retain-image", { image: "cdktf-mesos.local/db:b", versions: [] });
       return disk.list("manifests");
     };
 

@@ -120,8 +120,8 @@ describe("the launcher on the oldest Node that it supports", () => {
     const env = { PATH: process.env.PATH, CDKTF_MESOS_SYSTEM_FOLDER: sandbox.directory };
     const holder = spawn(`${root}/bin/api`, { env });
     const params = { kind: "restore", person: "alice", names: ["web"] };
-    holder.stdin.write(`${JSON.stringify({ id: 1, format: FORMAT, request: "hold-operation", params })}\n`);
-    for await (const line of createInterface(holder.stdout)) if (line.includes('"held"')) break;
+    holder.stdin.write(`${JSON.stringify({ id: 1, format: FORMAT, request: "acquire-lease", params })}\n`);
+    for await (const line of createInterface(holder.stdout)) if (line.includes('"acquired"')) break;
     const refused = await run(`${root}/bin/api`, "start", "name=web");
     holder.stdin.end();
     await once(holder, "exit");

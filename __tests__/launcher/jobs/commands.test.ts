@@ -74,7 +74,7 @@ it.each([
   ["install-job job file 2026", 1, "install-job: a generation is a time like 20261224020000, got 2026"],
   ["remove-job", 2, "usage: remove-job JOB | --unit"],
   ["remove-job ../job", 1, "remove-job: a task's name is a DNS label, got '../job'"],
-  ["ask-run job", 1, "ask-run: this master has no job job; deploy it first"],
+  ["run-job job", 1, "run-job: this master has no job job; deploy it first"],
 ])("%s is refused", async (line, code, message) => {
   const [name = "", ...args] = line.split(" ");
 
@@ -188,7 +188,7 @@ describe("remove-job", () => {
   });
 });
 
-describe("ask-run", () => {
+describe("run-job", () => {
   const [earlier, now] = ["20261224025950", TIME];
 
   it.each<[string, string[], string | undefined, string]>([
@@ -204,7 +204,7 @@ describe("ask-run", () => {
     host.files.put(file("asked"), `${earlier}\n`);
     if (state !== undefined) record([`job-1-${earlier}`, state, state === "RUNNING" ? undefined : 0]);
 
-    expect((await run("ask-run", "job", ...args)).stdout).toBe(`${time}\n`);
+    expect((await run("run-job", "job", ...args)).stdout).toBe(`${time}\n`);
     expect([host.files.read(file("asked")), host.reloaded]).toEqual([`${time}\n`, ["job", "job"]]);
   });
 });
@@ -213,7 +213,7 @@ describe("wait-run", () => {
   const linesOf = (stderr: string) => stderr.trim().replaceAll("wait-run: ", "").split("\n");
   beforeEach(async () => {
     await install("2 100 60 UTC");
-    await run("ask-run", "job");
+    await run("run-job", "job");
   });
 
   it("follows the tries of a run until one succeeds", async () => {

@@ -13,7 +13,7 @@ let cluster: JobCluster;
 beforeEach(() => (cluster = new JobCluster()));
 
 /** Installs a job and asks for a run, which has begun a few seconds later if nothing hinders it. */
-async function askRun(settings?: string, more?: Partial<TaskInfo>): Promise<void> {
+async function runJob(settings?: string, more?: Partial<TaskInfo>): Promise<void> {
   cluster.install("job", settings, more);
   cluster.ask("job", ASKED);
   await cluster.pass(5);
@@ -118,7 +118,7 @@ describe("after an election", () => {
     cluster.submit(RUN);
     cluster.report("FINISHED");
     cluster.elect(OWN_ADDRESS);
-    await askRun();
+    await runJob();
     await cluster.pass(60);
 
     expect([cluster.started, cluster.states("job")]).toEqual([[RUN], ["FINISHED"]]);
@@ -129,7 +129,7 @@ describe("after an election", () => {
     cluster.report("FINISHED").atLeader = undefined;
     cluster.install("first");
     await cluster.pass(10);
-    await askRun();
+    await runJob();
 
     expect([cluster.started, cluster.askedAgents.length]).toEqual([[RUN], 2]);
   });
@@ -153,7 +153,7 @@ describe("after an election", () => {
     ["no leader answers", () => (cluster.master = undefined), "no leading master answers"],
   ])("no run starts while %s", async (_, fault, why) => {
     fault();
-    await askRun();
+    await runJob();
     await cluster.pass(60);
     expect([cluster.started, cluster.status("waits")]).toEqual([[], `${why}\n`]);
 
@@ -165,7 +165,7 @@ describe("after an election", () => {
 
   it("no run starts in the first seconds", async () => {
     cluster.elect(OWN_ADDRESS);
-    await askRun();
+    await runJob();
     expect(cluster.started).toEqual([]);
     await cluster.pass(3);
     expect(cluster.started).toEqual([RUN]);
@@ -173,7 +173,7 @@ describe("after an election", () => {
 
   it("a start that has waited for its turn is cancelled, because another leader may have had the run", async () => {
     cluster.launcher.queueSec = 20;
-    await askRun();
+    await runJob();
     cluster.submit(RUN);
     cluster.report("FINISHED");
     cluster.silentAgents.add("10.0.1.1:5051");
@@ -188,7 +188,7 @@ describe("a master that does not lead", () => {
   beforeEach(() => cluster.elect(OTHER));
 
   it("starts nothing, and records a short run that is in no view", async () => {
-    await askRun();
+    await runJob();
     await cluster.pass(20);
     expect(cluster.started).toEqual([]);
     cluster.submit(RUN);
@@ -211,7 +211,7 @@ describe("a master that does not lead", () => {
 describe("a run that only another master remembers", () => {
   /** Returns what that master shares after a run with this end. */
   async function sharedAfter(state: string, message?: string): Promise<string> {
-    await askRun();
+    await runJob();
     cluster.report(state, { message });
     await cluster.pass(5);
     const text = cluster.launcher.part.shared.text();
@@ -224,7 +224,7 @@ describe("a run that only another master remembers", () => {
     async (state) => {
       const text = await sharedAfter(state);
       cluster.host.mesos.read = () => cluster.host.clock.sleep(20).then(() => text);
-      await askRun();
+      await runJob();
       await cluster.pass(120);
 
       expect([cluster.started, cluster.states("job")]).toEqual([[], [state]]);
@@ -243,7 +243,7 @@ describe("after two tries that did not start, a run of another leader", () => {
   it.each(
     ["FINISHED", "FAILED", "RUNNING"].flatMap((state) => [5, 25, 40].map((sec) => [state, sec] as const)),
   )("that is %s is not repeated, if the leader changed %i s after the second try", async (state, seconds) => {
-    await askRun();
+    await runJob();
     vanish();
     while (cluster.started.length < 2) await cluster.pass(1);
     vanish();
@@ -262,7 +262,7 @@ describe("after two tries that did not start, a run of another leader", () => {
 describe("a new process", () => {
   it("waits for the mesos-execute of an earlier one, and then asks the agents again", async () => {
     cluster.launcher.hasLeftovers = true;
-    await askRun();
+    await runJob();
     await cluster.pass(10);
     cluster.submit(RUN);
     cluster.report("FINISHED").atLeader = undefined;
@@ -278,7 +278,7 @@ describe("a new process", () => {
       cluster.host.clock.after(1, () => (cluster.submit(task.id).atAgent = undefined));
       return new Promise(() => undefined);
     };
-    await askRun();
+    await runJob();
     await cluster.pass(120);
 
     expect([cluster.started, cluster.states("job")]).toEqual([[RUN], ["STAGING"]]);
@@ -293,7 +293,7 @@ describe("a start", () => {
   ])("that ends with %j is repeated after 30 s", async (result, why) => {
     const { execute } = cluster;
     cluster.execute = async () => result;
-    await askRun();
+    await runJob();
     cluster.execute = execute;
     await cluster.pass(25);
     expect([cluster.started, cluster.status("job/refusal")?.slice(11)]).toEqual([[], `${why}\n`]);
@@ -308,7 +308,7 @@ describe("a start", () => {
       cluster.host.clock.after(1, () => cluster.submit(task.id));
       return { kind: "cancelled" };
     };
-    await askRun();
+    await runJob();
     await cluster.pass(60);
 
     expect(cluster.started).toEqual([RUN]);
@@ -323,14 +323,14 @@ describe("a start", () => {
       isWanted = request.isStillWanted();
       return { kind: "submitted", framework: "F-0", agent: "A-1" };
     };
-    await askRun();
+    await runJob();
     await cluster.pass(20);
 
     expect(isWanted).toBe(true);
   });
 
   it("holds up no other start if no agent has room", async () => {
-    await askRun(undefined, { resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 3 } }] });
+    await runJob(undefined, { resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 3 } }] });
 
     expect([cluster.started, cluster.launcher.hindrances]).toEqual([[], ["no agent has room for it"]]);
   });
@@ -340,7 +340,7 @@ describe("a start", () => {
       cluster.host.files.remove(`${cluster.host.paths.jobs}/job.job`);
       return { kind: "submitted", framework: "F-0", agent: "A-1" };
     };
-    await askRun();
+    await runJob();
 
     expect([cluster.host.tornDown, cluster.states("job")]).toEqual([["F-0"], []]);
   });
@@ -352,7 +352,7 @@ describe("a start", () => {
       if (path.endsWith(".runs")) throw new Error("ENOSPC");
       write(path, ...rest);
     };
-    await askRun();
+    await runJob();
     cluster.report("FINISHED");
     await cluster.pass(10);
     cluster.last.atLeader = cluster.last.atAgent = undefined;
@@ -378,7 +378,7 @@ describe("a start", () => {
       return { kind: "finished", update: { ...task, framework: "F", state, message } };
     };
     const volumes = [{ container_path: "/data", mode: "RW", host_path: "/volume/data" } as const];
-    await askRun(undefined, { container: { ...definitionOf("job").container, volumes } });
+    await runJob(undefined, { container: { ...definitionOf("job").container, volumes } });
 
     expect(fills.map(({ task_id: id, labels }) => [id.value, labels])).toEqual([
       [`job-1-fill-${ASKED}`, undefined],
@@ -394,7 +394,7 @@ describe("the end of a run", () => {
   const update = { ...runId("job", 1, ASKED), framework: "F-0" };
 
   it("is recorded at once after an update, and a failure gets another try", async () => {
-    await askRun("2 100 600 UTC");
+    await runJob("2 100 600 UTC");
     cluster.report("FAILED");
     cluster.launcher.part.update?.({ ...update, state: "TASK_FAILED" });
     cluster.launcher.wake();
@@ -406,7 +406,7 @@ describe("the end of a run", () => {
   });
 
   it("is final if Mesos has refused the definition", async () => {
-    await askRun("2 100 600 UTC");
+    await runJob("2 100 600 UTC");
     cluster.last.atLeader = cluster.last.atAgent = undefined;
     cluster.launcher.part.update?.({ ...update, state: "TASK_ERROR", message: "bad\nname" });
     await cluster.pass(120);
@@ -418,7 +418,7 @@ describe("the end of a run", () => {
   });
 
   it("gets another try if its offer was withdrawn, even if the agent is gone", async () => {
-    await askRun("1 100 600 UTC");
+    await runJob("1 100 600 UTC");
     cluster.last.atLeader = cluster.last.atAgent = undefined;
     cluster.master = { slaves: [agentJson(2)] };
     cluster.launcher.part.update?.({ ...update, state: "TASK_LOST", reason: "REASON_INVALID_OFFERS" });
@@ -428,7 +428,7 @@ describe("the end of a run", () => {
   });
 
   it("does not count while only the master has concluded it", async () => {
-    await askRun("2 100 600 UTC");
+    await runJob("2 100 600 UTC");
     cluster.report("RUNNING");
     cluster.report("KILLED", { source: "SOURCE_MASTER" }).atAgent = "launched_tasks";
     cluster.launcher.part.update?.({ ...update, state: "TASK_KILLED" });
@@ -441,7 +441,7 @@ describe("the end of a run", () => {
   });
 
   it("comes from its agent while its framework is not connected, which is then ended", async () => {
-    await askRun();
+    await runJob();
     const run = cluster.report("RUNNING");
     run.isConnected = false;
     await cluster.pass(10);
@@ -462,7 +462,7 @@ describe("a run that has not ended, half a minute after the leader has last list
     ["is unreachable if Mesos has lost its agent", "RUNNING", "is lost", "UNREACHABLE"],
     ["is unreachable early if it had not begun then", "STAGING", "is lost", "UNREACHABLE_EARLY"],
   ])("%s", async (_, state, agent, expected) => {
-    await askRun();
+    await runJob();
     if (state === "RUNNING") cluster.report(state);
     await cluster.pass(4);
     cluster.last.atLeader = undefined;
@@ -477,7 +477,7 @@ describe("a run that has not ended, half a minute after the leader has last list
   });
 
   it("is unknown, and not repeated, if its time limit has long been over", async () => {
-    await askRun("2 100 600 UTC");
+    await runJob("2 100 600 UTC");
     cluster.host.clock.offset += 1000;
     cluster.last.atLeader = cluster.last.atAgent = undefined;
     await cluster.pass(120);

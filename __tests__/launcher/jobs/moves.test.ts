@@ -61,7 +61,7 @@ test.each<[string, Version[], boolean]>([
   host.files.put(jobFile(host, "work", "runs"), run.join("\t"));
   for (const version of versions) await install("job", version);
 
-  expect((await command("ask-run", "work", "once")).includes(RAN)).toBe(isAccepted);
+  expect((await command("run-job", "work", "once")).includes(RAN)).toBe(isAccepted);
   expect(readJob(host, "work")?.declaredAt === before?.declaredAt).toBe(isAccepted);
 });
 

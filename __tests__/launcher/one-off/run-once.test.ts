@@ -170,10 +170,10 @@ it("refuses a task whose id is a path", async () => {
 it.each([
   [5, 5],
   [Infinity, 30],
-])("hold-starts, whose client leaves after %d seconds, has the lock for %d", async (openSec, seconds) => {
+])("suspend-starts, whose client leaves after %d seconds, has the lock for %d", async (openSec, seconds) => {
   let isLocked = false;
   host.clock.after(seconds - 1, () => (isLocked = host.files.locked.has(offersLock(host.paths))));
 
-  expect((await host.request("hold-starts", {}, { openSec })).events).toEqual(["held"]);
+  expect((await host.request("suspend-starts", {}, { openSec })).events).toEqual(["suspended"]);
   expect([isLocked, Math.round(host.clock.elapsed()), leftovers()]).toEqual([true, seconds, []]);
 });

@@ -152,7 +152,7 @@ describe("restore", () => {
     const lines: string[] = [];
     let hasBegun = false;
     const begin = (name: string) =>
-      masters().all("begin-step", { name, by }, { onLog: (line) => lines.push(line) });
+      masters().all("begin-provisioner", { name, by }, { onLog: (line) => lines.push(line) });
     const step = begin("db").then(() => (hasBegun = true));
 
     await until(begin("web"));
@@ -222,7 +222,7 @@ describe("restore", () => {
           await masters().all("stop", { name, cause: { kind: "restore" } });
       }),
     );
-    void ask("m1", "hold-operation", { kind: "restore", volumes: ["data"] }).catch(() => undefined);
+    void ask("m1", "acquire-lease", { kind: "restore", volumes: ["data"] }).catch(() => undefined);
     await pass(1);
     for (const session of sessions) session.close();
     await pass(0.2);
@@ -280,7 +280,7 @@ describe("a lease", () => {
   });
 
   it("lapses if its command is silent", async () => {
-    void ask("m1", "hold-operation", RESTART, { silenceSec: 90 });
+    void ask("m1", "acquire-lease", RESTART, { silenceSec: 90 });
     await pass(60);
     expect(await until(attempt(RESTART))).toContain("is running");
     await pass(31);
@@ -291,7 +291,7 @@ describe("a lease", () => {
     const move: Intent = { kind: "move", volumes: ["data"] };
     const work = async () => {
       Object.assign(process.env, operationVariables());
-      await masters().all("begin-step", { name: "db", by });
+      await masters().all("begin-provisioner", { name: "db", by });
       return attempt(move);
     };
 

@@ -1,5 +1,5 @@
 import { Launchers } from "../../../client/cluster/steps/deploy/launchers";
-import { startService } from "../../../client/cluster/steps/deploy/tasks";
+import { installService } from "../../../client/cluster/steps/deploy/tasks";
 import { withLease } from "../../../machines/launcher/operations/leases";
 import { mastersAmong } from "../support/in-process";
 import { specOf } from "../support/mesos-state";
@@ -19,7 +19,7 @@ it("a step that has waited for a restore says so, and uploads its files again be
   const uploads = { ensure: async () => void story.push("uploaded"), undo: async () => undefined };
   const upload = { spec: { ...specOf({ name: "db" }), replicas: 1 } };
 
-  await startService(launchers, { name: "db", upload, uploads, limitSec: 60, staysStopped: true });
+  await installService(launchers, { name: "db", upload, uploads, limitSec: 60, staysStopped: true });
 
   expect(story).toEqual(["uploaded", "waiting for a restore of data by alice", "restored", "uploaded"]);
   expect(host.files.exists(`${host.paths.tasks}/db-1.wanted`)).toBe(true);

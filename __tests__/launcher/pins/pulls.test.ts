@@ -68,7 +68,7 @@ it("a failed pull returns to the old digest, which the next deploy keeps", async
 
 it.each([false, true])("a new master installs the same as the others; after a pull: %s", async (isPulled) => {
   if (isPulled) await pulled(2);
-  const { result } = await master.request("begin-step", { name: "web" });
+  const { result } = await master.request("begin-provisioner", { name: "web" });
   const other = new PinningMaster();
   await other.declare(3, { option: `--pin=${result.pin?.word}` });
 

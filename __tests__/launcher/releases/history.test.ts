@@ -32,7 +32,7 @@ async function deploy(digit: number, images: Record<string, string>): Promise<vo
   const by = deployOf(digit);
   for (const [name, image] of Object.entries(images)) await install(name, image, by);
   await nextGeneration();
-  await master.request("record-deploy", {
+  await master.request("record-release", {
     by,
     declared: [{ commit: by.commit, names: ["web", "worker", "db"] }],
   });
@@ -108,7 +108,7 @@ it("knows what ran at any time, also of a service that is gone, and a restart ch
     action: "restart",
     names: ["web"],
   });
-  await master.request("release-service", { name: "db", owner: { id: "1", stack: "shop" }, by: deployOf(3) });
+  await master.request("remove-task", { name: "db", owner: { id: "1", stack: "shop" }, by: deployOf(3) });
   const people = (time?: number) =>
     [...liveAt(readHistory(master), time).values()].map((one) => `${one.name} ${one.person}`);
 

@@ -64,7 +64,7 @@ describe("a service that waits for the routes", () => {
   });
 
   it("gets them when the outgoing one is removed by hand", async () => {
-    await host.request("release-service", { name: "web", owner: { id: "nobody", stack: "nobody" } });
+    await host.request("remove-task", { name: "web", owner: { id: "nobody", stack: "nobody" } });
 
     expect(routeLines(host)).toEqual([NEW]);
   });

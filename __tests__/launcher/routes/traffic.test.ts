@@ -220,7 +220,7 @@ describe("the release of a replica", () => {
     }
     expect(await rows()).toEqual([`web-1 ${deployOf(1).id} 1111111`, `web-1 ${deployOf(2).id} 2222222`]);
 
-    await master.request("record-deploy", {
+    await master.request("record-release", {
       by: deployOf(3),
       declared: [{ commit: deployOf(3).commit, names: ["web"] }],
     });

@@ -148,10 +148,7 @@ it("no stack stops a service whose owner is unknown because of a damaged file", 
   master.files.put(`${ROOT}/owners/web`, "");
 
   expect(damagedFiles(master)).toEqual([`${ROOT}/owners/web`]);
-  expect([(await master.command("release-service", ["web", "1/shop"])).code, master.tornDown]).toEqual([
-    1,
-    [],
-  ]);
+  expect([(await master.command("remove-task", ["web", "1/shop"])).code, master.tornDown]).toEqual([1, []]);
   await master.command("stop-service", ["web"]);
-  expect((await master.command("release-service", ["web", "1/shop"])).code).toBe(0);
+  expect((await master.command("remove-task", ["web", "1/shop"])).code).toBe(0);
 });

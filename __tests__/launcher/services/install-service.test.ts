@@ -169,7 +169,7 @@ describe("the secrets of a service", () => {
         hasHeldSecrets: true,
       });
     };
-    await master.request("hold-secrets", { name: "web", owner: { id: "1", stack: "shop" }, secrets });
+    await master.request("stage-secrets", { name: "web", owner: { id: "1", stack: "shop" }, secrets });
     await expect(install("2", FIRST)).rejects.toThrow("lost its secrets");
 
     await install("1", FIRST);
@@ -180,7 +180,7 @@ describe("the secrets of a service", () => {
 
   it("may come in pieces, of which none may be missing", async () => {
     const send = (offset: number, text: string) =>
-      master.request("hold-secrets", { name: "web", secrets: { C: "dHdv" }, piece: { offset, text } });
+      master.request("stage-secrets", { name: "web", secrets: { C: "dHdv" }, piece: { offset, text } });
     const upload = { spec: JSON.parse(withReplicas(line)) as TaskSpec };
     const install = () =>
       master.request("install-service", {

@@ -44,8 +44,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     master.runs({ id: TASK, hash: sha256(LINE) });
   }
 
-  const release = (owner: string, ...successor: string[]) =>
-    run("release-service", "web", owner, ...successor);
+  const remove = (owner: string, ...successor: string[]) => run("remove-task", "web", owner, ...successor);
   const isInstalled = () =>
     [`tasks/${TASK}.json`, "jobs/web.job"].some((file) =>
       master.files.exists(`${master.paths.root}/${file}`),
@@ -94,9 +93,9 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     ["its stack under a new name", SHOP, "1/store"],
     ["its stack, whose state an old checkout has written since", SHOP, "/shop"],
     ["any stack if it has no owner", undefined, "/blog"],
-  ])("is stopped by %s", async (_, owner, releaser) => {
+  ])("is stopped by %s", async (_, owner, remover) => {
     await install(owner);
-    await release(releaser);
+    await remove(remover);
 
     expectGone();
   });
@@ -107,19 +106,19 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     ["another program with a stack of the same name", "2/shop", "2/shop"],
   ])(
     "moves to an earlier stack from one of %s, with its routes and its amendment",
-    async (_, owner, releaser) => {
+    async (_, owner, remover) => {
       await install(owner);
       await amend(SHOP, { user: "shop" }, ...jobs);
       await install(SHOP);
       master.put("web.routes", "{}\n");
       const before = new Map(master.files.texts);
 
-      expect(await release(releaser)).toMatch(/web keeps running.*stack shop/);
+      expect(await remove(remover)).toMatch(/web keeps running.*stack shop/);
       expectRunning();
       expect(master.files.texts).toEqual(before);
 
       master.files.remove(`${master.paths.tasks}/web.routes`);
-      await release(SHOP);
+      await remove(SHOP);
       expectGone();
     },
   );
@@ -127,14 +126,14 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it("moves to a later stack of the same program", async () => {
     await install(SHOP);
 
-    expect(await release(SHOP, `${kind}:blog`)).toContain(
+    expect(await remove(SHOP, `${kind}:blog`)).toContain(
       "web keeps running; it will belong to the stack blog",
     );
     await install(BLOG);
     await run("uninstall-launcher", SHOP);
     expectRunning();
 
-    await release(BLOG);
+    await remove(BLOG);
     expectGone();
   });
 
@@ -142,19 +141,19 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     const leftBy = async () =>
       (await master.request(kind === "job" ? "jobs" : "status", {})).result.map((one) => one.left_by);
     await install(SHOP);
-    await release("nobody/nobody");
+    await remove("nobody/nobody");
     expect(await leftBy()).toEqual([undefined]);
 
-    await release(SHOP, `${kind}:blog`);
+    await remove(SHOP, `${kind}:blog`);
     expect(await leftBy()).toEqual(["shop"]);
 
-    await release("nobody/nobody");
+    await remove("nobody/nobody");
     expectGone();
   });
 
   it("is destroyed with its stack if the later one was never deployed", async () => {
     await install(SHOP);
-    await release(SHOP, `${kind}:blog`);
+    await remove(SHOP, `${kind}:blog`);
 
     expect(await run("uninstall-launcher", SHOP)).toContain("uninstall-launcher: removed");
     expectGone();
@@ -164,17 +163,17 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
     await install(BLOG);
     await install(SHOP);
 
-    await release(SHOP, `${kind}:blog`);
+    await remove(SHOP, `${kind}:blog`);
     expectRunning();
 
-    await release(BLOG);
+    await remove(BLOG);
     expectGone();
   });
 
   it("keeps the amendment of a stack whose deploy ended before it was installed", async () => {
     await install(BLOG);
     await amend(SHOP, { user: "shop" }, ...jobs);
-    await release(BLOG);
+    await remove(BLOG);
 
     expectRunning();
     expect(master.read("web.amendment")).toContain("shop");
@@ -183,7 +182,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it("stays if the stack that it leaves has uploaded its launcher again meanwhile", async () => {
     await install(SHOP);
     await amend(BLOG, {}, ...jobs);
-    await release(BLOG);
+    await remove(BLOG);
 
     expectRunning();
   });
@@ -200,7 +199,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it("is stopped by its stack after the cluster's construct has got another id", async () => {
     await install(SHOP);
     await amend("3/shop", {}, ...jobs);
-    await release("3/shop");
+    await remove("3/shop");
 
     expectGone();
   });
@@ -208,7 +207,7 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it(`makes way for a ${otherKind} of its name in another stack`, async () => {
     await install(BLOG);
     await amend(SHOP, {}, ...(kind === "job" ? [] : ["web"]));
-    await release(BLOG, `${otherKind}:shop`);
+    await remove(BLOG, `${otherKind}:shop`);
 
     expectGone();
   });

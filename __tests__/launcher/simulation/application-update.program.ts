@@ -1,7 +1,7 @@
 /** An application is updated as a whole, in simulated time. */
 import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
 import type { Launchers } from "../../../client/cluster/steps/deploy/launchers";
-import { endUpdate, type ServiceStart, startService } from "../../../client/cluster/steps/deploy/tasks";
+import { endUpdate, type ServiceStart, installService } from "../../../client/cluster/steps/deploy/tasks";
 import { UpdateStep } from "../../../client/cluster/steps/deploy/update";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
@@ -64,7 +64,7 @@ class Deploy {
     own: Partial<ServiceStart> = {},
   ): Promise<boolean> {
     return this.step((launchers) =>
-      startService(launchers, {
+      installService(launchers, {
         ...this.service(name),
         application: { ...this.application, ...more },
         ...own,

@@ -1,5 +1,5 @@
 /** A new image changes the data in a volume, and crashes. Three masters, in simulated time. */
-import { startService } from "../../../client/cluster/steps/deploy/tasks";
+import { installService } from "../../../client/cluster/steps/deploy/tasks";
 import type { StepRun } from "../support/launchers";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";
@@ -18,7 +18,7 @@ function deploy(story: Story, version: string, more: Partial<ServiceSpec> = {}):
   };
   story.judge.declare(spec);
   const service = { name: "db", upload: { spec: serviceUpload(spec) }, limitSec: 200 };
-  return story.runStep((launchers) => startService(launchers, service));
+  return story.runStep((launchers) => installService(launchers, service));
 }
 
 const play = (steps: (story: Story) => Promise<void>) =>

@@ -1,5 +1,5 @@
 /** The step that starts a service, against three masters in simulated time. */
-import { type ServiceStart, startService } from "../../../client/cluster/steps/deploy/tasks";
+import { type ServiceStart, installService } from "../../../client/cluster/steps/deploy/tasks";
 import type { StepRun } from "../support/launchers";
 import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";
@@ -22,7 +22,7 @@ function deploy(
   const spec = { ...WEB, ...changed };
   story.judge.declare(spec);
   const service = { name: "web", upload: { spec: serviceUpload(spec) }, limitSec: 100, ...more };
-  return story.runStep((launchers) => startService(launchers, service));
+  return story.runStep((launchers) => installService(launchers, service));
 }
 
 /** The versions that the masters want. */

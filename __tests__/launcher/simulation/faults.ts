@@ -65,8 +65,8 @@ function rebootMaster(scene: Scene): Promise<void> {
   });
 }
 
-export async function askRun({ world, workload: { jobs }, operator }: Scene): Promise<void> {
-  if (jobs.length > 0) await operator.askRun(world.random.pick(jobs).name);
+export async function runJob({ world, workload: { jobs }, operator }: Scene): Promise<void> {
+  if (jobs.length > 0) await operator.runJob(world.random.pick(jobs).name);
 }
 
 /** Faults that must not end any task that runs. */
@@ -106,7 +106,7 @@ export const HARMLESS: Readonly<Record<string, Fault>> = {
   async rebootMasterAtRun(scene) {
     const { world } = scene;
     await Promise.all([
-      askRun(scene),
+      runJob(scene),
       world.sleep(world.random.between(0.5, 3)).then(() => rebootMaster(scene)),
     ]);
   },

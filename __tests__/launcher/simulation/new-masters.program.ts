@@ -156,7 +156,7 @@ it("a master that was lost learns the last run of a job from the others", () =>
   Story.play(async (story) => {
     const [job, generation] = [{ ...REPORT, isScheduled: false }, story.operator.nextGeneration()];
     await story.operator.installJob(job, generation);
-    await story.operator.askRun(job.name);
+    await story.operator.runJob(job.name);
     await story.world.sleep(100);
     const { master } = story;
     await story.replace(master);

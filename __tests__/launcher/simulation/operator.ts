@@ -108,8 +108,8 @@ export class Operator {
     return this.upload("install-job", spec.name, jobUpload(spec), generation);
   }
 
-  public async askRun(job: string): Promise<void> {
-    const { code, stdout } = await this.onLeader("ask-run", [job]);
+  public async runJob(job: string): Promise<void> {
+    const { code, stdout } = await this.onLeader("run-job", [job]);
     if (code !== 0) return;
     this.judge.asked.set(job, Math.max(Number(stdout), this.judge.asked.get(job) ?? 0));
     await this.repeatAsk(job);
@@ -118,7 +118,7 @@ export class Operator {
   /** Lets all masters know of the last run that was asked for. */
   public async repeatAsk(job: string): Promise<Outcome[]> {
     const time = this.judge.asked.get(job);
-    return time === undefined ? [] : this.onAll((master) => master.run("ask-run", [job, String(time)]));
+    return time === undefined ? [] : this.onAll((master) => master.run("run-job", [job, String(time)]));
   }
 
   /** Drains an agent and destroys it. A new machine gets its volumes. */

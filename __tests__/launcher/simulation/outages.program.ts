@@ -265,7 +265,7 @@ it("a job waits for an agent that was lost with the leader, until the next leade
     await operator.installJob({ name: "report", tries: 1, isScheduled: false });
     cluster.agents[0]?.switchOff();
     await story.reboot(story.master);
-    await operator.askRun("report");
+    await operator.runJob("report");
     await world.sleep(500);
     expect(runs()).toEqual([]);
 

@@ -1,5 +1,5 @@
 import {
-  askRun,
+  runJob,
   deploy,
   type Fault,
   finishTask,
@@ -124,7 +124,7 @@ async function storm(scene: Scene, isCalm: boolean, scales: Fault[] = []): Promi
   const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
   const renames = scene.workload.services.some(({ volume }) => volume === SHARED) ? [rename, rename] : [];
   const ends = mayComplete(scene) ? [finishTask, finishTask] : [];
-  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames, ...ends, ...scales])];
+  const work = [runJob, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames, ...ends, ...scales])];
   const going: unknown[] = [];
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {

@@ -1,6 +1,6 @@
 /** The history of releases during failed updates, elections and replacements, in simulated time. */
-import { recordDeploy } from "../../../client/cluster/steps/deploy/release";
-import { endUpdate, startService } from "../../../client/cluster/steps/deploy/tasks";
+import { recordReleaseOnMasters } from "../../../client/cluster/steps/deploy/release";
+import { endUpdate, installService } from "../../../client/cluster/steps/deploy/tasks";
 import type { History } from "../../../lib/contracts/release-format";
 import { liveAt, mergedHistory, servingAt } from "../../../lib/contracts/release-history";
 import { commitOf, deployOf } from "../../support/commits";
@@ -32,11 +32,11 @@ async function deploy(
     };
     story.judge.declare(spec);
     const service = { name, upload: { spec: serviceUpload(spec) }, limitSec: 45, application, by };
-    if (!(await story.runStep((launchers) => startService(launchers, service))).hasSucceeded)
+    if (!(await story.runStep((launchers) => installService(launchers, service))).hasSucceeded)
       return story.world.sleep(80);
   }
   await story.runStep((launchers) => endUpdate(launchers, application, undefined, by));
-  await story.askAll("record-deploy", {
+  await story.askAll("record-release", {
     by,
     declared: [{ commit: by.commit, names: Object.keys(versions) }],
   });
@@ -158,7 +158,7 @@ it("a master that was replaced without a hand-over gets the history at the end o
     expect(idsIn(await historyOf(master))).toEqual(["deploy-2"]);
 
     await story.runStep((launchers) =>
-      recordDeploy(launchers, { stack: "shop", sources: { project: "/", folders: { web: "." } } }),
+      recordReleaseOnMasters(launchers, { stack: "shop", sources: { project: "/", folders: { web: "." } } }),
     );
     expect(idsIn(await historyOf(master)).slice(0, 2)).toEqual(["deploy-1", "deploy-2"]);
   }, 3));

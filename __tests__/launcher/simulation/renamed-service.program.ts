@@ -1,5 +1,5 @@
 /** A deploy removes `web` and adds `front`, in simulated time. */
-import { startService } from "../../../client/cluster/steps/deploy/tasks";
+import { installService } from "../../../client/cluster/steps/deploy/tasks";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";
 
@@ -16,12 +16,12 @@ async function start(story: Story, changed: Partial<ServiceSpec>): Promise<boole
   const spec = { ...WEB, ...changed };
   story.judge.declare(spec);
   const service = { name: spec.name, owner, upload: { spec: serviceUpload(spec) }, limitSec: 100 };
-  return (await story.runStep((launchers) => startService(launchers, service))).hasSucceeded;
+  return (await story.runStep((launchers) => installService(launchers, service))).hasSucceeded;
 }
 
 function remove(story: Story, name: string, ...declared: string[]) {
   story.judge.allowFewer(name, 0);
-  return story.runStep((launchers) => launchers.all("release-service", { name, owner, declared }));
+  return story.runStep((launchers) => launchers.all("remove-task", { name, owner, declared }));
 }
 
 async function lastStep(story: Story, id = owner.id): Promise<string[]> {

@@ -1,7 +1,7 @@
 /** Routes go in and roll back with their version, on all masters and in simulated time. */
 import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
-import { endUpdate, startService } from "../../../client/cluster/steps/deploy/tasks";
+import { endUpdate, installService } from "../../../client/cluster/steps/deploy/tasks";
 import { parseRouting } from "../../../machines/launcher/routes/service-routes";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
@@ -27,7 +27,7 @@ async function deploy(
   application?: ApplicationStep,
 ): Promise<boolean> {
   const service = { ...installation(story, name, version, route), application };
-  return (await story.runStep((launchers) => startService(launchers, service))).hasSucceeded;
+  return (await story.runStep((launchers) => installService(launchers, service))).hasSucceeded;
 }
 
 /** A deploy that is killed before its wait. */
@@ -74,7 +74,7 @@ it.each([
   withWeb(OPEN, async (story) => {
     const service = installation(story, "web", "crashing-1", route);
 
-    const { text } = await story.runStep((launchers) => startService(launchers, service));
+    const { text } = await story.runStep((launchers) => installService(launchers, service));
 
     expect(text.includes("the previous routes and ports serve")).toBe(says);
   }),
@@ -159,7 +159,7 @@ it.each([
 ])("after a renaming to %s, the route is %j", (version, expected) =>
   withWeb(OPEN, async (story) => {
     story.judge.allowFewer("web", 0);
-    await story.askAll("release-service", { name: "web", owner, declared: ["front"] });
+    await story.askAll("remove-task", { name: "web", owner, declared: ["front"] });
     await deploy(story, "front", version, CLOSED);
     await story.world.sleep(30);
 

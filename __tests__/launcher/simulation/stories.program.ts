@@ -57,7 +57,7 @@ describe.each<[string, number, (story: Story) => unknown]>([
   it("and brings back no run of a removed job", () =>
     Story.play(async (story) => {
       await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
-      await story.operator.askRun("migrate");
+      await story.operator.runJob("migrate");
       while (story.running.length === 0) await story.world.sleep(0.01);
       for (const executor of story.agentOf("migrate-1").executors.values()) executor.hang();
       await story.world.sleep(5);
@@ -88,7 +88,7 @@ it("a failed update that takes a shared volume away goes back beside the other t
 it("a run that is lost on the way to its agent does not use up the job's only try", () =>
   Story.play(async ({ operator, world, judge }) => {
     await operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
-    const asked = operator.askRun("migrate");
+    const asked = operator.runJob("migrate");
     while (judge.tasks.length === 0) await world.sleep(0.0004);
     judge.tasks[0]?.agent.restart(0);
     await asked;

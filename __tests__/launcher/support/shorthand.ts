@@ -99,9 +99,9 @@ const SHORTHANDS: Readonly<Record<string, (call: Call, args: readonly string[]) 
     const verdict = { kind: "returns", generation: Number(generation), others: [], version } as const;
     if (!(await call.ask("report-failure", { name, verdict })).startsPrevious) call.outcome.code = 3;
   },
-  async "ask-run"(call, [name = "", which]) {
+  async "run-job"(call, [name = "", which]) {
     call.print(
-      await call.ask("ask-run", { name, isOnce: which === "once", time: Number(which) || undefined }),
+      await call.ask("run-job", { name, isOnce: which === "once", time: Number(which) || undefined }),
     );
   },
   async "wait-run"(call, [name = "", time]) {
@@ -111,15 +111,15 @@ const SHORTHANDS: Readonly<Record<string, (call: Call, args: readonly string[]) 
     });
     if (!hasSucceeded) call.log(reason, 1);
   },
-  async "job-room"(call, [name]) {
-    const shortages = await call.ask("job-room", { name });
+  async "job-capacity"(call, [name]) {
+    const shortages = await call.ask("job-capacity", { name });
     for (const { text } of shortages) call.print(text);
     if (shortages.some(({ isBackup }) => isBackup)) call.outcome.code = 4;
   },
-  async "release-service"(call, [name = "", owner, next]) {
+  async "remove-task"(call, [name = "", owner, next]) {
     const [kind, stack = ""] = next?.split(":") ?? [];
     const successor = kind === undefined ? undefined : { kind: kind as Kind, stack };
-    const { keptFor } = await call.ask("release-service", {
+    const { keptFor } = await call.ask("remove-task", {
       name,
       owner: parseOwner(owner) as Owner,
       successor,

@@ -130,7 +130,7 @@ describe("a volume on a host of your own", () => {
     );
   });
 
-  it("is claimed before it can be deleted, offered before its task starts, and released after that has stopped", () => {
+  it("is claimed before it can be deleted, offered before its task starts, and removed after that has stopped", () => {
     const cluster = hostCluster();
     task(cluster, { volumes: [{ volume: cluster.addVolume("data", { host: NAS }), path: "/data" }] });
     cluster.addVolume("cache", { deleteOnRemoval: true, useKeptData: true });
@@ -150,13 +150,13 @@ describe("a volume on a host of your own", () => {
       },
       input: { owner: "${each.value.owner}" },
     });
-    expect(stepInput(all.Mesos_Volumes_Removal, "release-volume")?.kept).toEqual(["data"]);
+    expect(stepInput(all.Mesos_Volumes_Removal, "remove-volume")?.kept).toEqual(["data"]);
     expect(all.Mesos_Volumes_Kept?.for_each).toEqual({
       data: `The data of the volume data is kept on ${NAS}. To delete it, run there: sudo rm -r ${FOLDER}/data\n`,
       cache: "",
     });
     expect(all.Mesos_PrivateKey?.depends_on).toEqual(["terraform_data.Mesos_Volumes_Kept"]);
-    // a new value there would release the volumes of a live cluster, and delete those that may go
+    // a new value there would remove the volumes of a live cluster, and delete those that may go
     expect(all.Mesos_Volumes_Removal).not.toHaveProperty("triggers_replace");
     expect(all.Db?.triggers).toMatchObject({ volume_host: NAS });
     expect(JSON.stringify(all.Mesos_Volumes_data_Record)).toContain(

@@ -20,12 +20,12 @@ export async function runJob(
 ): Promise<number> {
   const masters = await mastersOf(cluster).leaderFirst();
   const time = await masters.any(
-    "ask-run",
+    "run-job",
     { name, isOnce: isDependency },
     { onLog: (line) => progress(line) },
   );
   // so that the run also happens if the leader fails now
-  await masters.only(masters.hosts.slice(1)).each("ask-run", { name, time });
+  await masters.only(masters.hosts.slice(1)).each("run-job", { name, time });
   // In a rehearsal, a job that cannot run succeeds, so that deploys can go on.
   let wasLeftOut = false;
   const onEvent = (event: RunEvent): void => {

@@ -8,7 +8,7 @@ import { newSignature } from "../../../client/cluster/releases/checkout";
 import { isForced } from "../../../client/cluster/state-copy/keep-state";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { onHost } from "../../../client/cluster/ssh/run";
-import { releaseCommand } from "../../../client/cluster/volumes/release-command";
+import { removalCommand } from "../../../client/cluster/volumes/removal-command";
 import { clusterSummaries, stepInput } from "../../../client/stacks/template";
 import { progress, warn } from "../../../client/terminal/print";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
@@ -71,7 +71,7 @@ export async function leftAtDestroy(
     });
     if (tasks === undefined) continue;
     const release = resourcesOf(planned.template).flatMap((one) =>
-      one.cluster === name ? (stepInput(one.block, "release-volume") ?? []) : [],
+      one.cluster === name ? (stepInput(one.block, "remove-volume") ?? []) : [],
     );
     const volumes = release.some(({ isOnAws }) => !isOnAws) ? await volumeClaims(cluster) : [];
     const left = leftoversToDestroy(stack, { tasks, volumes }, isForced());
@@ -112,7 +112,7 @@ export async function leftAtDeploy(
       for (const [task, was] of left.tasks) {
         const [, owner] = claims.find(([one, claim]) => one === task && claim.stack === was.stack) ?? [];
         if (owner === undefined) continue;
-        await mastersOf(cluster).all("release-service", { name: task, owner, by: newSignature() });
+        await mastersOf(cluster).all("remove-task", { name: task, owner, by: newSignature() });
         progress(`removed ${task}`);
       }
     };
@@ -185,7 +185,7 @@ async function removeAll(cluster: DeployedCluster, { owners, tasks, volumes }: L
     const { status, stderr } = await onHost(
       cluster,
       host,
-      releaseCommand({ ...volume, root: ROOT, owner: record }),
+      removalCommand({ ...volume, root: ROOT, owner: record }),
     );
     if (status === EXIT_CODES.takenVolume)
       progress(`${volume.folder} stays, because another stack has taken it over`);

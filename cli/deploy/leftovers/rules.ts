@@ -50,7 +50,7 @@ export function belongingsOf(program: readonly Change[], changes: readonly Chang
     owner: { ...owner, id: (id ?? "") as string },
     declared: Object.keys(tasks?.for_each ?? {}),
     recorded: state.flatMap((one) => stoppedBy(one) ?? inputOf(one.before).owner ?? []),
-    kept: stepInput(volumes, "release-volume")?.kept ?? [],
+    kept: stepInput(volumes, "remove-volume")?.kept ?? [],
   };
 }
 

@@ -19,14 +19,14 @@ export function addLastSteps(
   const copies = new Map(resourcesOf(template).map((one) => [one.address, one]));
   const steps = included.map((task) => {
     const copy = copies.get((task.run ?? task.resource).address) as Change;
-    const started = stepInput(copy.block, "start-service", "run-job")?.application?.started ?? [];
+    const started = stepInput(copy.block, "install-service", "run-job")?.application?.started ?? [];
     return { ...task, id: `\${${copy.address}.id}`, block: copy.block, started };
   });
   const deferring = steps.filter(({ name, started }) => started.includes(name));
   // If nothing here waits for its start, its own step can wait.
   for (const { name, block } of deferring)
     if (!steps.some((other) => other.name !== name && other.started.includes(name)))
-      changeSteps(block, ["start-service"], ({ application }) => ({
+      changeSteps(block, ["install-service"], ({ application }) => ({
         application: application && {
           ...application,
           started: application.started.filter((one) => one !== name),

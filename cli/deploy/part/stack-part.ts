@@ -176,7 +176,7 @@ function markAsPartial(block: Block): void {
   changeSteps(block, ["remove-task"], () => ({ declared: undefined }));
   changeSteps(
     block,
-    ["start-service", "run-job", "end-update"],
+    ["install-service", "run-job", "end-update"],
     ({ application }) =>
       ({
         application: application && { ...application, deploy: `${PARTIAL_DEPLOY}${DEPLOY_ID}` },

@@ -58,8 +58,8 @@ export function withoutStarts(whole: Template, idle: readonly Job[], held: reado
     if (!isInstalled(task) || (task.spec.job !== undefined && task.spec.job.schedule === undefined)) continue;
     Object.assign(block.triggers, { unstarted: "yes" });
     if (held.length > 0) Object.assign(copy.metadata, { repeatsUploads: [] });
-    changeSteps(block, ["start-service", "install-job"], () => ({ staysStopped: true }));
-    if (held.length > 0) changeSteps(block, ["start-service"], () => ({ uploads: undefined }));
+    changeSteps(block, ["install-service", "install-job"], () => ({ staysStopped: true }));
+    if (held.length > 0) changeSteps(block, ["install-service"], () => ({ uploads: undefined }));
   }
   return template;
 }

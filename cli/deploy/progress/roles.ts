@@ -66,7 +66,7 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
 
 /** Resources of services and jobs, by their last step. */
 const TASK_STEPS: Readonly<Partial<Record<StepName, Omit<Role, "name">>>> = {
-  "start-service": { kind: "service", create: "starting" },
+  "install-service": { kind: "service", create: "starting" },
   "install-job": { kind: "job", create: "installing the job" },
   "check-backup": { kind: "job", create: "checking the backup" },
   "run-job": { kind: "job", create: "running the job", result: "succeeded" },

@@ -1,4 +1,4 @@
-/** Finds the services and jobs that move between stacks. The masters keep them running: see `release-service` of the launcher. */
+/** Finds the services and jobs that move between stacks. The masters keep them running: see `remove-task` of the launcher. */
 import type { TaskElsewhere } from "../../../lib/contracts/resource-metadata";
 import { type Change, inputOf, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";

@@ -73,7 +73,7 @@ async function uploadToMasters(
       `${name}: the masters have another image of this version than the tested one; deploy again`,
     );
   // A new master learns of the earlier versions.
-  await launchers.all("keep-image", { image, versions: answers.flatMap(({ versions }) => versions) });
+  await launchers.all("retain-image", { image, versions: answers.flatMap(({ versions }) => versions) });
 }
 
 async function buildInto(folder: string, image: string, { files }: ImageBuild): Promise<string> {

@@ -12,8 +12,8 @@ import { generateSecret, reportSecret, saveSecret } from "./cluster-secret";
 import { needsLaunchers, runWithLaunchers, type WITH_LAUNCHERS } from "./deploy";
 import { checkManifest } from "./deploy/manifest";
 import { recordRelease } from "./deploy/release";
-import { releaseVolume } from "./deploy/release-volume";
-import { drainAgent, removeLauncher, removeTask } from "./deploy/removals";
+import { removeVolume } from "./deploy/remove-volume";
+import { drainAgent, uninstallLauncher, removeTask } from "./deploy/removals";
 import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
 import { installNodeJs } from "./install-node-js";
 import { leaveMajority, returnToMajority } from "./keep-majority";
@@ -37,8 +37,8 @@ const STEPS: {
   "drain-agent": drainAgent,
   "check-manifest": checkManifest,
   "record-release": recordRelease,
-  "release-volume": releaseVolume,
-  "remove-launcher": removeLauncher,
+  "remove-volume": removeVolume,
+  "uninstall-launcher": uninstallLauncher,
   "remove-task": removeTask,
   "check-downloads": checkDownloads,
   "check-private-key": checkPrivateKey,

@@ -6,8 +6,8 @@ import type { Cause } from "./operations";
 /** Each goes to all masters. */
 export interface ByHandRequests {
   /**
-   * Stops every replica of a service, until `start` or a deploy starts it. A reboot does not. It also ends the run of a job, and holds
-   * back the next ones. A stop by hand replaces that of an operation, which has a `cause`.
+   * Stops every replica of a service, until `start` or a deploy starts it. A reboot does not. It also ends the run of a job, and
+   * suspends the next ones. A stop by hand replaces that of an operation, which has a `cause`.
    */
   stop: { params: { name: string; cause?: Cause }; result: undefined };
   /**

@@ -18,7 +18,7 @@ export interface DeployRequests {
    * Comes before each step. In an application, it begins the deploy unless that has begun, and repeats the updates that an earlier one
    * has undone. The last step has no name.
    */
-  "begin-step": {
+  "begin-provisioner": {
     params: {
       readonly name?: string;
       readonly application?: ApplicationDeploy;
@@ -30,8 +30,8 @@ export interface DeployRequests {
   };
   /** The generation for the next change of a service. Take the largest answer, so that no wrong clock puts changes in the wrong order. */
   "next-generation": { params: { readonly name: string }; result: number };
-  /** Keeps secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
-  "hold-secrets": {
+  /** Stores secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
+  "stage-secrets": {
     params: {
       readonly name: string;
       readonly owner?: Owner;
@@ -73,7 +73,7 @@ export interface DeployRequests {
   };
 
   /** Stops and removes a service or job that a stack no longer has, unless another stack has taken it over. */
-  "release-service": {
+  "remove-task": {
     params: {
       readonly name: string;
       readonly owner: Owner;
@@ -82,7 +82,7 @@ export interface DeployRequests {
       readonly declared?: readonly string[];
       readonly by?: Signature;
     };
-    result: Release;
+    result: RemovalResult;
   };
   /** Stops and removes the outgoing services of a stack, or those of all. */
   "end-outgoing": { params: { readonly owner?: Owner }; result: undefined };
@@ -116,8 +116,8 @@ export interface Successor {
   readonly stack: string;
 }
 
-/** The outcome for a task that a stack has released. */
-export interface Release {
+/** The outcome for a task that a stack has removed. */
+export interface RemovalResult {
   /** Whether it serves until `end-outgoing`. */
   readonly isOutgoing?: boolean;
   /** The stack for which the task keeps running. */
@@ -165,7 +165,7 @@ export interface Installation {
   readonly name: string;
   readonly generation: number;
   readonly upload: Upload;
-  /** Whether `hold-secrets` has brought more secrets. */
+  /** Whether `stage-secrets` has brought more secrets. */
   readonly hasHeldSecrets?: boolean;
 }
 

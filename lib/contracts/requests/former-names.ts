@@ -4,8 +4,16 @@ import type { RequestName } from ".";
 
 /** A launcher accepts these too. A client falls back on one if the launcher does not know the present name. */
 export const FORMER_NAMES: { readonly [Name in RequestName]?: string } = {
+  "begin-provisioner": "begin-step",
+  "job-capacity": "job-room",
+  "record-release": "record-deploy",
+  "remove-task": "release-service",
+  "retain-image": "keep-image",
+  "run-job": "ask-run",
+  "stage-secrets": "hold-secrets",
   start: "resume",
   stop: "pause",
+  "suspend-starts": "hold-starts",
 };
 
 /** The beginning of the error of any launcher for a request that it does not know. It has then done nothing. */

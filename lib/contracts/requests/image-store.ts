@@ -41,7 +41,7 @@ export interface ImageStoreRequests {
   /** Stores an image whose layers have arrived, unless another one with its tag has come first. */
   "add-image": { params: { readonly image: string; readonly configuration: string }; result: null };
   /** Copies an image and its earlier versions from other masters, and removes the images that nothing needs. */
-  "keep-image": {
+  "retain-image": {
     params: { readonly image: string; readonly versions: readonly StoredVersion[] };
     result: null;
   };

@@ -11,7 +11,10 @@ import type { RunOnceRequests } from "./run-once";
 import type { TrafficRequests } from "./traffic";
 import type { WaitRequests } from "./waits";
 
-/** The requests by their names. Each has `params`, a `result`, and optionally the `event` that it sends while it runs. */
+/**
+ * The requests by their names. Each has `params`, a `result`, and optionally the `event` that it sends while it runs. Other releases
+ * read and write the same fields, so those must keep their names. A renamed request goes into `FORMER_NAMES`.
+ */
 export type Requests = AgentRequests &
   ByHandRequests &
   DeployRequests &

@@ -6,5 +6,5 @@ export interface ManifestRequests {
   /** Those of all stacks. */
   manifests: { params: None; result: Manifest[] };
   /** Takes the place of the stack's last one, once the guards have passed. */
-  "keep-manifest": { params: { readonly manifest: Manifest }; result: undefined };
+  "store-manifest": { params: { readonly manifest: Manifest }; result: undefined };
 }

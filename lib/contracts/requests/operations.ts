@@ -40,7 +40,7 @@ export interface OperationRequests {
    * Holds a lease until it is cancelled. The lease also covers the services and jobs that mount one of the volumes. It goes to all
    * masters in their order, and either waits for a conflicting operation or fails as `busy`.
    */
-  "hold-operation": { params: Operation; event: "held"; result: undefined };
+  "acquire-lease": { params: Operation; event: "acquired"; result: undefined };
 }
 
 /** Like `a restore of data by alice`. */

@@ -13,7 +13,7 @@ export interface ReleaseRequests {
     result: undefined;
   };
   /** Records the end of a complete deploy. Masters with different results have histories that begin differently. */
-  "record-deploy": {
+  "record-release": {
     params: { by: Signature; declared: readonly (Origin & { readonly names: readonly string[] })[] };
     result: string;
   };

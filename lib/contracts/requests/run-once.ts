@@ -5,8 +5,8 @@ import type { OneOffRequest } from "../one-off-format";
 export interface RunOnceRequests {
   /** Runs a task until it ends, or the request is cancelled. It fails if no master leads, or no agent has room. */
   "run-once": { params: RunOnce; event: RunEvent; result: RunEnding };
-  /** Keeps this master from starting tasks until it is cancelled, for at most 30 seconds. */
-  "hold-starts": { params: Record<string, never>; event: "held"; result: undefined };
+  /** Suspends this master's starts of tasks until it is cancelled, for at most 30 seconds. */
+  "suspend-starts": { params: Record<string, never>; event: "suspended"; result: undefined };
 }
 
 /** A command in a container like those of a service, or a whole definition for Mesos. */

@@ -11,7 +11,7 @@ export interface WaitRequests {
    * Asks for a run of a job, and returns its time. Ask one master without a time, and then the others with that time: whichever leads
    * starts the run, once. With `isOnce`, an unfinished or successful run of the installed definition is enough.
    */
-  "ask-run": {
+  "run-job": {
     params: { readonly name: string; readonly time?: number; readonly isOnce?: boolean };
     result: number;
   };
@@ -22,7 +22,7 @@ export interface WaitRequests {
     event: RunEvent;
   };
   /** The jobs that fit on no agent beside the services: one job, or all. */
-  "job-room": { params: { readonly name?: string }; result: Shortage[] };
+  "job-capacity": { params: { readonly name?: string }; result: Shortage[] };
 }
 
 /** A service, and the time that each of its replicas may take. */

@@ -208,7 +208,7 @@ function installation(
   };
   const uploads = { secrets, archive, spec: declared };
   return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, (input) =>
-    localStep(scope, "start-service", () => ({ ...input, ...own, application: whole?.stepOf(spec) })),
+    localStep(scope, "install-service", () => ({ ...input, ...own, application: whole?.stepOf(spec) })),
   );
 }
 

@@ -7,32 +7,32 @@ import { listImages } from "../commands/images/list-images";
 import { listPins } from "../commands/images/list-pins";
 import { setImage } from "../commands/images/set-image";
 import { uninstallLauncher } from "../commands/install/uninstall-launcher";
-import { askRun } from "../commands/jobs/ask-run";
+import { runJob } from "../commands/jobs/run-job";
 import { installJob } from "../commands/jobs/install-job";
 import { JOB_LOG } from "../commands/jobs/job-log";
-import { shortages } from "../commands/jobs/job-room";
+import { shortages } from "../commands/jobs/job-capacity";
 import { JOB_STATUS } from "../commands/jobs/job-status";
 import { jobWithSecrets, requireJob } from "../commands/jobs/planned";
-import { awaitRun } from "../commands/jobs/wait-run";
-import { holdStarts, runOnce } from "../commands/one-off/run-once";
+import { awaitRun } from "../commands/jobs/await-run";
+import { suspendStarts, runOnce } from "../commands/one-off/run-once";
 import { backupJobs, dependents, describeTask, healthChecks } from "../commands/reports/definitions";
 import { listClaims, listDeclarations } from "../commands/reports/list-declarations";
 import { events, faults, startLog } from "../commands/reports/records";
 import { statusRequest } from "../commands/reports/status";
-import { taskLog } from "../commands/reports/task-log";
+import { serviceLog } from "../commands/reports/service-log";
 import { usage } from "../commands/reports/usage";
 import { volumeUses } from "../commands/reports/volume-uses";
-import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
+import { awaitService, waitIsHosted } from "../commands/reports/await-service";
 import { dropFormerLinks } from "../commands/services/amend-services";
 import { stopService, restartReplica, startService } from "../commands/services/by-hand";
 import { installService } from "../commands/services/install-service";
 import { nextGeneration } from "../commands/services/next-generation";
 import { endOutgoing } from "../commands/services/outgoing";
-import { releaseService } from "../commands/services/release-service";
-import { holdSecrets } from "../commands/upload";
+import { removeTask } from "../commands/services/remove-task";
+import { stageSecrets } from "../commands/upload";
 import { handOver } from "../hand-over/command";
 import { declareAliases } from "../names/publisher";
-import { holdOperation } from "../operations/requests";
+import { acquireLease } from "../operations/requests";
 import { MANIFEST_HANDLERS } from "../manifests/manifests";
 import { RELEASE_HANDLERS } from "../releases/requests";
 import { checkScale, scaleServices } from "../scaling/commands";
@@ -54,7 +54,7 @@ export const HANDLERS: Handlers<Requests> = {
     isHosted: ({ files, paths }) => files.list(paths.handOver).length === 0,
     run: (context, { owner }) => endOutgoing(context, owner),
   },
-  "hold-secrets": holdSecrets,
+  "stage-secrets": stageSecrets,
   "install-job": installJob,
   "install-service": installService,
   "job-with-secrets": { run: (context, { name }) => jobWithSecrets(context, requireJob(context, name).name) },
@@ -62,14 +62,14 @@ export const HANDLERS: Handlers<Requests> = {
     isHosted: () => true,
     run: (context, { name }) => nextGeneration(context, requireName(name)),
   },
-  "release-service": releaseService,
+  "remove-task": removeTask,
   "uninstall-launcher": uninstallLauncher,
   ...RELEASE_HANDLERS,
   // waits
-  "ask-run": askRun,
+  "run-job": runJob,
   "await-run": awaitRun,
   "await-service": { isHosted: waitIsHosted, run: awaitService },
-  "job-room": {
+  "job-capacity": {
     isHosted: () => true,
     run: (context, { name }) => shortages(context, { job: name && requireName(name) }),
   },
@@ -77,8 +77,8 @@ export const HANDLERS: Handlers<Requests> = {
   "check-scale": checkScale,
   "drain-agent": { run: (context, { address }) => drainAgent(context, address) },
   "hand-over": handOver,
-  "hold-operation": holdOperation,
-  "hold-starts": holdStarts,
+  "acquire-lease": acquireLease,
+  "suspend-starts": suspendStarts,
   stop: stopService,
   "relieve-agent": { run: (context, { address }) => relieveAgent(context, address) },
   "restart-replica": restartReplica,
@@ -103,7 +103,7 @@ export const HANDLERS: Handlers<Requests> = {
   jobs: JOB_STATUS,
   ping: { isHosted: () => true, run: async () => undefined },
   pins: listPins,
-  "service-log": taskLog,
+  "service-log": serviceLog,
   "start-log": startLog,
   status: statusRequest,
   usage,

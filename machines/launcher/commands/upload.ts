@@ -12,35 +12,35 @@ interface Sender {
   readonly owner?: Owner;
 }
 
-/** Two stacks may deploy the same task at once. */
-function heldFile({ paths }: Host, { name, owner }: Sender): string {
+/** Two stacks may deploy the same task at once. The extension is the former word, as a launcher may be updated between two requests. */
+function stagedFile({ paths }: Host, { name, owner }: Sender): string {
   return `${paths.run}/${requireName(name)}.${sha256(owner?.id ?? "").slice(0, 16)}.held`;
 }
 
-export const holdSecrets: Handler<"hold-secrets"> = {
+export const stageSecrets: Handler<"stage-secrets"> = {
   isHosted: () => true,
   async run(context, params) {
     context.files.makeFolder(context.paths.run, 0o755);
     const { secrets, piece: { offset, text } = { offset: 0, text: "{}" } } = params;
-    const more = (readHeld(context, params)?.more ?? "").slice(0, offset) + text;
-    context.files.write(heldFile(context, params), JSON.stringify({ secrets, more }), 0o600);
+    const more = (readStaged(context, params)?.more ?? "").slice(0, offset) + text;
+    context.files.write(stagedFile(context, params), JSON.stringify({ secrets, more }), 0o600);
   },
 };
 
-function readHeld(host: Host, sender: Sender): { secrets: Secrets; more: string } | undefined {
-  return parseJson(host.files.read(heldFile(host, sender)));
+function readStaged(host: Host, sender: Sender): { secrets: Secrets; more: string } | undefined {
+  return parseJson(host.files.read(stagedFile(host, sender)));
 }
 
 /** Undefined unless all pieces are there. */
-export function heldSecrets(host: Host, sender: Sender): Secrets | undefined {
-  const held = readHeld(host, sender);
-  const more = parseJson<Secrets>(held?.more);
-  return held && more && { ...held.secrets, ...more };
+export function stagedSecrets(host: Host, sender: Sender): Secrets | undefined {
+  const staged = readStaged(host, sender);
+  const more = parseJson<Secrets>(staged?.more);
+  return staged && more && { ...staged.secrets, ...more };
 }
 
 /** An interrupted deploy may have left one. */
-export function dropHeldSecrets(host: Host, sender: Sender): void {
-  host.files.remove(heldFile(host, sender));
+export function dropStagedSecrets(host: Host, sender: Sender): void {
+  host.files.remove(stagedFile(host, sender));
 }
 
 /** Runs an installation with the lock of its task. It gets a function that returns the whole upload. */
@@ -51,12 +51,12 @@ export function withUpload(
 ): Promise<void> {
   const { name, upload, hasHeldSecrets } = installation;
   const whole = (): Upload => {
-    const held = hasHeldSecrets ? heldSecrets(host, installation) : {};
-    if (held === undefined)
+    const staged = hasHeldSecrets ? stagedSecrets(host, installation) : {};
+    if (staged === undefined)
       throw new Failure(`${name}: this master has lost its secrets, as at a reboot; deploy again`);
-    return { ...upload, secrets: { ...upload.secrets, ...held } };
+    return { ...upload, secrets: { ...upload.secrets, ...staged } };
   };
-  return changing(host, name, () => install(whole).finally(() => dropHeldSecrets(host, installation)));
+  return changing(host, name, () => install(whole).finally(() => dropStagedSecrets(host, installation)));
 }
 
 export function requireGeneration(generation: number): number {

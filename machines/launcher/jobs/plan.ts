@@ -102,7 +102,7 @@ function askedRun(
 ): Due | undefined {
   if (asked <= (last?.task.generation ?? 0)) return undefined;
   const at = secondsOf(asked);
-  // `ask-run` names the next second.
+  // `run-job` names the next second.
   return now > Math.max(at, freeAt) + startTimeoutSec
     ? undefined
     : { task: runId(name, 1, asked), at: at - 1 };

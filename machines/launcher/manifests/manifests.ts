@@ -51,7 +51,7 @@ export function manifestsHandOver(host: Store): HandOver[] {
 
 export const MANIFEST_HANDLERS: Handlers<ManifestRequests> = {
   manifests: { isHosted: () => true, run: async (context) => readManifests(context) },
-  "keep-manifest": {
+  "store-manifest": {
     async run(context, { manifest }) {
       const { owner, services } = manifest;
       context.files.makeFolder(folderOf(context), 0o700);

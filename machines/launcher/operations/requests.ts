@@ -14,11 +14,11 @@ import { type LeaseRequest, withLease } from "./leases";
 /** The command waits for this at its end. */
 const POLL_SEC = 0.1;
 
-export const holdOperation: Handler<"hold-operation"> = {
+export const acquireLease: Handler<"acquire-lease"> = {
   run(context, { names = [], volumes = [], ...operation }, emit) {
     const concerned = { names: [...names, ...usersOf(context, volumes)], volumes };
     return withLease(context, { ...operation, ...concerned, subjects: [...names, ...volumes] }, async () => {
-      emit("held");
+      emit("acquired");
       while (await context.pause(POLL_SEC));
     });
   },
@@ -49,17 +49,17 @@ const deploy = ({ name, by, upload }: Step): LeaseRequest | undefined =>
 const LEASES: {
   readonly [Name in RequestName]?: (params: ParamsOf<Name>, host: Host) => LeaseRequest | undefined;
 } = {
-  "begin-step": deploy,
+  "begin-provisioner": deploy,
   "install-service": deploy,
   "install-job": deploy,
-  "release-service": deploy,
+  "remove-task": deploy,
   "await-update": ({ name }, host) => ({
     kind: "deploy",
     person: readLive(host)?.tasks.find((one) => one.name === name)?.person,
     names: [name],
     endsWithClient: true,
   }),
-  "ask-run": ({ name }) => ({ kind: "job", names: [name] }),
+  "run-job": ({ name }) => ({ kind: "job", names: [name] }),
   "await-run": ({ name, person }) => ({ kind: "job", person, names: [name] }),
   start: ({ name, isOfOperation }) => (isOfOperation ? undefined : { kind: "start", names: [name] }),
   "run-once": (run) =>

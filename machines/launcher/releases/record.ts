@@ -100,7 +100,10 @@ export function recordChange(
 }
 
 /** A deploy is complete, so the tasks that it has not changed are as its commit declares them, unless they were rolled back. */
-export function recordDeploy(host: Host, { by, declared }: ParamsOf<"record-deploy">): Promise<void> {
+export function recordReleaseOnMasters(
+  host: Host,
+  { by, declared }: ParamsOf<"record-release">,
+): Promise<void> {
   return record(host, by, (history) => {
     const live = liveAt(history);
     const groups = declared.map(({ names, ...origin }) => {

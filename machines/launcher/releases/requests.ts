@@ -10,7 +10,7 @@ import type { ReleaseRequests } from "../../../lib/contracts/requests/releases";
 import type { Handlers } from "../api/handler";
 import { requireName } from "../commands/command";
 import { changeHistory, readHistory } from "./history-file";
-import { recordChange, recordDeploy } from "./record";
+import { recordChange, recordReleaseOnMasters } from "./record";
 
 const isHosted = (): boolean => true;
 
@@ -30,11 +30,11 @@ export const RELEASE_HANDLERS: Handlers<ReleaseRequests> = {
     isHosted,
     run: (context, change) => recordChange(context, { ...change, names: change.names.map(requireName) }),
   },
-  "record-deploy": {
+  "record-release": {
     isHosted,
     async run(context, deploy) {
       deploy.declared.flatMap(({ names }) => names).forEach(requireName);
-      await recordDeploy(context, deploy);
+      await recordReleaseOnMasters(context, deploy);
       const { since, releases } = readHistory(context);
       // The masters may drop old releases at different times.
       return since === undefined ? (releases[0]?.id ?? "") : "full";

@@ -9,7 +9,7 @@ import { linkAsset } from "../commands/assets";
 import { changing, type Context, Failure, requireName } from "../commands/command";
 import { markGrowth } from "../commands/services/proven-mark";
 import { isJob, stoppedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
-import { releaseRoutes } from "../commands/services/wanted";
+import { offerDeferredRoutes } from "../commands/services/wanted";
 import { COMPLETIONS_ASSET, sharedFile } from "../completions/shared-file";
 import { readDefinition, readService, replicaCount, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
@@ -77,7 +77,7 @@ export const scaleServices: Handler<"scale"> = {
         if (scale === undefined && replicaCount(service) !== replicas)
           throw new Failure(`${name} was deployed or scaled meanwhile; try again`);
         // First, because the new number changes them.
-        if (replicas > 0) await releaseRoutes(context, name);
+        if (replicas > 0) await offerDeferredRoutes(context, name);
         if (scale !== undefined) await applyScale(context, service, scale);
         if (replicas > 0) context.files.remove(stoppedFile(context, name));
         await context.launcher.reload(

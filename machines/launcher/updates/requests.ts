@@ -7,7 +7,7 @@ import type {
 import type { Host } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";
 import { changing, leadsNow, requireName } from "../commands/command";
-import { awaitService, waitIsHosted } from "../commands/reports/wait-service";
+import { awaitService, waitIsHosted } from "../commands/reports/await-service";
 import { nextGeneration } from "../commands/services/next-generation";
 import { stoppedFile } from "../commands/services/service-files";
 import { readService } from "../model/declared";
@@ -19,12 +19,12 @@ import { markAwaited, readApplication, readUpdate } from "./records";
 import { previousVersion } from "./rollback";
 
 type Names =
-  "begin-step" | "await-update" | "previous-version" | "report-failure" | "defer-wait" | "end-update";
+  "begin-provisioner" | "await-update" | "previous-version" | "report-failure" | "defer-wait" | "end-update";
 
 const isHosted = (): boolean => true;
 
 export const UPDATE_HANDLERS: Handlers<Pick<DeployRequests, Names>> = {
-  "begin-step": {
+  "begin-provisioner": {
     isHosted,
     async run(context, { name, application, isService, by }) {
       if (name !== undefined) requireName(name);

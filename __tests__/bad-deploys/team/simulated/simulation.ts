@@ -168,11 +168,11 @@ class Simulation implements Ground, Outside {
     const step = stepIn(variables, "template");
     for (const line of step?.name === "on-node" ? step.input.after : inline)
       await this.server.provision(line);
-    if (step?.name === "release-volume" && step.input.fate === "delete")
+    if (step?.name === "remove-volume" && step.input.fate === "delete")
       this.server.volumes.delete(basename(step.input.folder));
     if (
       step === undefined ||
-      ["on-node", "release-volume"].includes(step.name) ||
+      ["on-node", "remove-volume"].includes(step.name) ||
       SKIPPED_STEPS.test(step.name)
     )
       return 0;

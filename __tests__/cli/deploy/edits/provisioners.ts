@@ -1,6 +1,6 @@
 /** Carries out the provisioners of a stack on simulated machines. The steps that talk to launchers are the real ones. */
 import { sharedResource } from "../../../../lib/contracts/definition-format";
-import type { VolumeRelease } from "../../../../lib/contracts/deploy-steps";
+import type { VolumeRemoval } from "../../../../lib/contracts/deploy-steps";
 import type { ParamsOf, RequestName } from "../../../../lib/contracts/requests";
 import { type Step, stepIn } from "../../../../lib/contracts/step-format";
 import type { StepInputs } from "../../../../lib/contracts/step-inputs";
@@ -18,7 +18,7 @@ import type { Provision } from "./deployed-stack";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Scripts that change neither tasks nor data. */
-const CHECKS = ["check-agents", "check-manifest", "keep-manifest", "record-release", "try-builds"];
+const CHECKS = ["check-agents", "check-manifest", "store-manifest", "record-release", "try-builds"];
 
 const CHECK_STEPS =
   /^(?:check-(?:downloads|host-keys|private-key)|claim-masters|lock-artifacts|require-lock|install-node-js|compare-passwords|\w+-secret|[\w-]+-majority)$/;
@@ -95,7 +95,7 @@ export class Provisioners {
   private async runStep({ name, input }: Step): Promise<boolean> {
     if (CHECKS.includes(name) || CHECK_STEPS.test(name)) return true;
     if (name === "on-node") return this.onNode(input);
-    if (name === "release-volume") return this.releaseVolume(input);
+    if (name === "remove-volume") return this.removeVolume(input);
     const time = {
       now: () => EPOCH + this.cluster.world.time,
       sleep: (seconds: number) => this.cluster.world.sleep(seconds),
@@ -104,7 +104,7 @@ export class Provisioners {
       if (name in WITH_LAUNCHERS)
         return WITH_LAUNCHERS[name as keyof typeof WITH_LAUNCHERS](launchers, input as never);
       if (name !== "remove-task") throw new Error(`no model of ${name}`);
-      return launchers.all("release-service", {
+      return launchers.all("remove-task", {
         ...input,
         successor: successorOf(input.name, input.elsewhere),
       });
@@ -118,7 +118,7 @@ export class Provisioners {
     return true;
   }
 
-  private releaseVolume({ folder, fate, kept }: VolumeRelease): boolean {
+  private removeVolume({ folder, fate, kept }: VolumeRemoval): boolean {
     const name = folder.replace(/.*\//, "");
     if (fate === "delete" && !kept.includes(name)) this.folders.delete(name);
     return true;

@@ -39,7 +39,7 @@ function script(address: string, ...lines: (string | StepEvent)[]): string[] {
   ];
 }
 
-const LOCAL = "Error running command 'bash\n\"./start-service\" web': exit status 1. Output: ";
+const LOCAL = "Error running command 'bash\n\"./install-service\" web': exit status 1. Output: ";
 const REMOTE = 'error executing "/tmp/terraform_1.sh": Process exited with status 1';
 
 describe("the explanation of a failed script", () => {

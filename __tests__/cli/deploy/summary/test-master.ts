@@ -23,10 +23,10 @@ export class TestMaster extends TestHost {
     await master.command("amend-services", "/up/amendments");
     for (const change of changes) {
       const step = stepsIn(change.block).at(-1);
-      if (step?.name !== "start-service" && step?.name !== "install-job") continue;
+      if (step?.name !== "install-service" && step?.name !== "install-job") continue;
       const { name, spec, secretFiles } = step.input;
       const files = secretFiles.map(([key]) => [JSON.parse(key) as string, ""]);
-      const held = Object.entries(stepInput(change.block, "send-secrets")?.secrets ?? {});
+      const held = Object.entries(stepInput(change.block, "stage-secrets")?.secrets ?? {});
       const upload = {
         // Only a router can check routes.
         spec: { ...(JSON.parse(spec.join("")) as TaskSpec), routing: undefined, autoscaling: undefined },

@@ -88,7 +88,7 @@ const ELSEWHERE = [
 describe("the removal of a task", () => {
   it("asks all masters at once, and names its owner and the stack that declares it now", async () => {
     const both = "echo >>~/arrived; until (($(wc -l <~/arrived) == 2)); do :; done";
-    serve(`release-service*) ${both}; echo '{"keptFor":{"stack":"shop","isDeployed":false}}' ;;`);
+    serve(`remove-task*) ${both}; echo '{"keptFor":{"stack":"shop","isDeployed":false}}' ;;`);
 
     const { code, stderr } = await remove(TWO, { elsewhere: ELSEWHERE });
 
@@ -96,14 +96,14 @@ describe("the removal of a task", () => {
     const params = { name: "web", owner, successor: { stack: "shop", kind: "service" } };
     const [first = "", ...others] = sandbox.read("there/requests").trimEnd().split("\n");
     expect(others).toEqual([first]);
-    expect(JSON.parse(first.replace("release-service ", ""))).toEqual({
+    expect(JSON.parse(first.replace("remove-task ", ""))).toEqual({
       ...params,
       by: expect.objectContaining({ stack: "shop" }),
     });
   });
 
   it("counts each result", async () => {
-    serve("release-service*) [[ $HOST != *.5 ]] && echo '{}' || { echo 'web still runs'; false; } ;;");
+    serve("remove-task*) [[ $HOST != *.5 ]] && echo '{}' || { echo 'web still runs'; false; } ;;");
     reach(refuses(".4", "No route to host"));
 
     const { code, stderr } = await remove(`${TWO} 10.0.0.6/i-6`);
@@ -240,7 +240,7 @@ describe("a master of an older format", () => {
   it("uninstalls its launcher", async () => {
     install("uninstall-launcher");
 
-    const { stderr } = await runStep(sandbox, "remove-launcher", {
+    const { stderr } = await runStep(sandbox, "uninstall-launcher", {
       ...masters(ONE),
       owner,
       declared: ["web"],
@@ -253,7 +253,9 @@ describe("a master of an older format", () => {
 it("the removal of the launcher leaves nothing in the user's home", async () => {
   serve();
 
-  expect(await runStep(sandbox, "remove-launcher", { ...masters(ONE), owner, declared: [] })).toMatchObject({
+  expect(
+    await runStep(sandbox, "uninstall-launcher", { ...masters(ONE), owner, declared: [] }),
+  ).toMatchObject({
     code: 0,
   });
   expect(readdirSync(sandbox.path("there"))).toEqual(["requests"]);
@@ -268,9 +270,9 @@ it("an agent is removed even if its tasks cannot be moved", async () => {
   });
 });
 
-it("the release of a volume deletes only data that the program allows, and fails only if that deletion fails", async () => {
-  const release = (fate: string, more: Partial<StepInputs["release-volume"]> = {}) =>
-    runStep(sandbox, "release-volume", {
+it("the removal of a volume deletes only data that the program allows, and fails only if that deletion fails", async () => {
+  const removeVolume = (fate: string, more: Partial<StepInputs["remove-volume"]> = {}) =>
+    runStep(sandbox, "remove-volume", {
       ...masters("nas/nas"),
       root: "/node",
       resource: "volume-db@nas",
@@ -282,18 +284,26 @@ it("the release of a volume deletes only data that the program allows, and fails
   sandbox.command("sudo", `[[ \${*: -1} != old ]] || exit ${EXIT_CODES.takenVolume}`);
   sandbox.command("ssh", "exit 255");
 
-  expect((await release("delete", { access: masters("nas/nas", { gone: ["nas"] }).access })).code).toBe(0);
+  expect((await removeVolume("delete", { access: masters("nas/nas", { gone: ["nas"] }).access })).code).toBe(
+    0,
+  );
   expect(sandbox.calls("ssh")).toEqual([]);
-  expect([(await release("keep")).code, (await release("delete", { isOnAws: true })).code]).toEqual([0, 0]);
-  expect(await release("delete")).toMatchObject({
+  expect([(await removeVolume("keep")).code, (await removeVolume("delete", { isOnAws: true })).code]).toEqual(
+    [0, 0],
+  );
+  expect(await removeVolume("delete")).toMatchObject({
     code: 1,
     stderr: expect.stringContaining("was not deleted"),
   });
 
   reach();
-  expect((await release("delete", { kept: ["other", "db"] })).stderr).toContain("sudo rm -r /volumes/db\n");
-  expect((await release("delete", { kept: ["db-2"] })).stderr).toContain("is deleted");
-  expect((await release("delete", { owner: "old" })).stderr).toContain("another stack has taken it over");
+  expect((await removeVolume("delete", { kept: ["other", "db"] })).stderr).toContain(
+    "sudo rm -r /volumes/db\n",
+  );
+  expect((await removeVolume("delete", { kept: ["db-2"] })).stderr).toContain("is deleted");
+  expect((await removeVolume("delete", { owner: "old" })).stderr).toContain(
+    "another stack has taken it over",
+  );
   expect(sandbox.calls("sudo").map((words) => words.join(" "))).toEqual(
     ["keep", "delete", "delete old"].map(
       (rest) => `/node/bin/volumes release volume-db@nas /volumes/db ${rest}`,
@@ -301,9 +311,9 @@ it("the release of a volume deletes only data that the program allows, and fails
   );
 });
 
-it("the release of a volume on AWS refuses a move to a stack that would not get its data", async () => {
-  const release = (fate: string, name: string, usesKeptData: boolean) =>
-    runStep(sandbox, "release-volume", {
+it("the removal of a volume on AWS refuses a move to a stack that would not get its data", async () => {
+  const removeVolume = (fate: string, name: string, usesKeptData: boolean) =>
+    runStep(sandbox, "remove-volume", {
       ...masters("nas/nas"),
       root: "/node",
       resource: "volume-db@nas",
@@ -321,12 +331,13 @@ it("the release of a volume on AWS refuses a move to a stack that would not get 
     ["discard", true, "It has 'deleteOnRemoval'"],
     ["delete", true, "It is a folder"],
   ] as const)
-    expect(await release(fate, "db", usesKeptData)).toMatchObject({
+    expect(await removeVolume(fate, "db", usesKeptData)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(fix),
     });
   expect(sandbox.calls("sudo")).toEqual([]);
-  expect([(await release("keep", "db", true)).code, (await release("discard", "other", false)).code]).toEqual(
-    [0, 0],
-  );
+  expect([
+    (await removeVolume("keep", "db", true)).code,
+    (await removeVolume("discard", "other", false)).code,
+  ]).toEqual([0, 0]);
 });

@@ -15,7 +15,7 @@ export async function checkBackup(
   name: string,
   agent: Pick<Machine, "run">,
 ): Promise<void> {
-  const shortages = await launchers.any("job-room", { name });
+  const shortages = await launchers.any("job-capacity", { name });
   for (const { text } of shortages) launchers.report({ text });
   if (shortages.some(({ isBackup }) => isBackup)) throw new Reported();
   for (let tries = 1; ; tries++) {

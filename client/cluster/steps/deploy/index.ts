@@ -11,14 +11,14 @@ import { checkBackup } from "./check-backup";
 import { withLaunchers } from "./connection";
 import { type Launchers, Reported } from "./launchers";
 import { installationOf } from "./local-upload";
-import { keepManifest } from "./manifest";
+import { storeManifest } from "./manifest";
 import { requireNewerCommit, signatureOf } from "./release";
-import { endUpdate, installJob, runJob, startService } from "./tasks";
+import { endUpdate, installJob, runJob, installService } from "./tasks";
 import type { Uploads } from "./update";
 
 type Inputs = Omit<
   DeployStepInputs,
-  "remove-task" | "remove-launcher" | "drain-agent" | "release-volume" | "check-manifest" | "record-release"
+  "remove-task" | "uninstall-launcher" | "drain-agent" | "remove-volume" | "check-manifest" | "record-release"
 >;
 
 /** The steps of a deploy, given their launchers. Simulations call these too. */
@@ -31,21 +31,21 @@ export const WITH_LAUNCHERS: {
     launchers.report({ text: refusal, failure: { hasOldAgents: true } });
     throw new Reported();
   },
-  "keep-manifest": keepManifest,
+  "store-manifest": storeManifest,
   "declare-aliases": (launchers, { aliases }) => launchers.all("declare-aliases", { aliases }),
   async "drop-former-links"(launchers, { owner }) {
     await launchers.all("end-outgoing", { owner });
     await launchers.all("drop-former-links", { owner });
   },
-  async "send-secrets"(launchers, { name, owner, secrets, files }) {
+  async "stage-secrets"(launchers, { name, owner, secrets, files }) {
     const piece = files && { offset: files.offset, text: files.parts.join("") };
-    if (piece?.text !== "") await launchers.all("hold-secrets", { name, owner, secrets, piece });
+    if (piece?.text !== "") await launchers.all("stage-secrets", { name, owner, secrets, piece });
   },
-  async "start-service"(launchers, input) {
+  async "install-service"(launchers, input) {
     await requireNewerCommit(launchers.results, input);
     const { limitSec, givesUp, application } = input;
     const update = { application, uploads: uploadsOf(input), by: signatureOf(input) };
-    return startService(launchers, { ...installationOf(input), limitSec, givesUp, ...update });
+    return installService(launchers, { ...installationOf(input), limitSec, givesUp, ...update });
   },
   "install-job": install,
   "run-job": (launchers, input) =>

@@ -79,9 +79,9 @@ async function check(
   [...warnings, ...moves].forEach(warn);
 }
 
-export async function keepManifest(
+export async function storeManifest(
   launchers: Launchers,
-  { owner, record, only }: DeployStepInputs["keep-manifest"],
+  { owner, record, only }: DeployStepInputs["store-manifest"],
 ): Promise<void> {
   // An environment uses production's launcher, which may be too old for manifests. The state then decides alone.
   const answers = await launchers
@@ -90,7 +90,7 @@ export async function keepManifest(
   if (answers === undefined) return;
   const { earlier, before, after } = await storedRecords(record);
   const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
-  await launchers.all("keep-manifest", { manifest: nextManifest(answers.flat(), owner, entries) });
+  await launchers.all("store-manifest", { manifest: nextManifest(answers.flat(), owner, entries) });
 }
 
 async function storedRecords(record: OfRecord["record"]): Promise<DataRecords> {

@@ -51,19 +51,21 @@ export async function requireNewerCommit(
 
 /** The creation of that resource, which comes last. The deploy has succeeded by then, so this only warns. The state stays current. */
 export async function recordRelease(input: DeployStepInputs["record-release"]): Promise<void> {
-  await withLaunchers(input, ({ launchers }) => recordDeploy(launchers, input), { isPassive: true }).catch(
-    ({ message }: Error) => report({ text: `warning: the end of this deploy was not recorded: ${message}` }),
+  await withLaunchers(input, ({ launchers }) => recordReleaseOnMasters(launchers, input), {
+    isPassive: true,
+  }).catch(({ message }: Error) =>
+    report({ text: `warning: the end of this deploy was not recorded: ${message}` }),
   );
 }
 
 /** Also gives a new master the history, if it was replaced without a hand-over. @throws LauncherError if no master has recorded it */
-export async function recordDeploy(launchers: Launchers, input: OfRelease): Promise<void> {
+export async function recordReleaseOnMasters(launchers: Launchers, input: OfRelease): Promise<void> {
   const checkout = checkoutOf(input);
   const declared = [...repositoriesOf(checkout), undefined].map((repository) => ({
     ...originOf(checkout, repository),
     names: [...checkout.tasks].flatMap(([name, own]) => (own?.folder === repository?.folder ? name : [])),
   }));
-  const answers = await launchers.each({ waits: false }, "record-deploy", {
+  const answers = await launchers.each({ waits: false }, "record-release", {
     by: signatureOf(input),
     declared,
   });

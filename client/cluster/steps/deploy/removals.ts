@@ -1,5 +1,5 @@
 /** The steps of a destroy on the masters. Each succeeds if it reaches at least one master and fails on none, or if all are gone. */
-import { oldDrain, oldRelease, oldUninstall } from "../../../../cli/migration/old-removals";
+import { oldDrain, oldRemoveTask, oldUninstall } from "../../../../cli/migration/old-removals";
 import type { DeployStepInputs } from "../../../../lib/contracts/deploy-steps";
 import type { Successor } from "../../../../lib/contracts/requests/deploys";
 import type { TaskElsewhere } from "../../../../lib/contracts/resource-metadata";
@@ -24,7 +24,7 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
       isAtOnce: true,
       async ask(launchers, { record }) {
         const params = { name, owner, successor, declared, by: signatureOf(input) };
-        const { keptFor, isOutgoing } = await launchers.on(record, "release-service", params);
+        const { keptFor, isOutgoing } = await launchers.on(record, "remove-task", params);
         if (isOutgoing)
           report({
             text: `${name} keeps running until the new services are healthy`,
@@ -37,7 +37,7 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
           : `will belong to the stack ${stack} once that is deployed`;
         report({ text: `${name} keeps running; it ${fate}`, result: "moved to another stack" });
       },
-      old: oldRelease(root, name, owner, successor),
+      old: oldRemoveTask(root, name, owner, successor),
     });
   });
 }
@@ -47,7 +47,7 @@ export function successorOf(name: string, elsewhere: readonly TaskElsewhere[]): 
   return other && { stack: other.stack, kind: other.isJob ? "job" : "service" };
 }
 
-export async function removeLauncher(input: DeployStepInputs["remove-launcher"]): Promise<void> {
+export async function uninstallLauncher(input: DeployStepInputs["uninstall-launcher"]): Promise<void> {
   const { root, owner, declared } = input;
   // The upload of the launcher, and what failed deploys of older formats have left.
   const tidy = `rm -rf .cdktf-mesos/launcher .cdktf-mesos/*.${shellWord(owner.id)}.*; rmdir .cdktf-mesos 2>/dev/null; true`;

@@ -24,7 +24,7 @@ interface InUpdate {
 export type ServiceStart = Omit<Installation & ServiceOptions, "generation" | "application"> &
   InUpdate & { readonly limitSec: number };
 
-export async function startService(
+export async function installService(
   launchers: Launchers,
   { uploads, application, ...service }: ServiceStart,
 ): Promise<void> {
@@ -65,7 +65,7 @@ export async function startService(
 }
 
 export async function installJob(launchers: Launchers, job: Installation & JobOptions): Promise<void> {
-  const pin = newestPin(await launchers.all("begin-step", { name: job.name }));
+  const pin = newestPin(await launchers.all("begin-provisioner", { name: job.name }));
   const results = await launchers.all("install-job", { ...job, pin, clock: launchers.around.now() });
   for (const text of new Set(results.flatMap(({ shortages }) => shortages)))
     launchers.report({ text: `warning: ${text}`, isRoutine: true, lacksRoom: true });
@@ -85,11 +85,11 @@ export async function runJob(
   await (application === undefined ? launchers.findLeader() : update.begin());
   await uploads?.ensure();
   // The new services may wait for this job, and the outgoing ones for them.
-  if ((await launchers.any("job-room", { name })).length > 0)
+  if ((await launchers.any("job-capacity", { name })).length > 0)
     await launchers.each({ waits: false }, "end-outgoing", {});
-  const time = await launchers.any("ask-run", { name, isOnce: true });
+  const time = await launchers.any("run-job", { name, isOnce: true });
   // All masters learn of the run, so it happens also if the leader fails.
-  if (launchers.count > 1) await launchers.each({ waits: false }, "ask-run", { name, time });
+  if (launchers.count > 1) await launchers.each({ waits: false }, "run-job", { name, time });
   const onEvent = (event: RunEvent): void => launchers.report(eventOfRun(event));
   const { hasSucceeded, reason } = await launchers.any(
     "await-run",

@@ -35,7 +35,7 @@ export class UpdateStep {
   public async begin({ isService = false } = {}): Promise<Beginning[]> {
     const { launchers, name, application, by } = this;
     const ask = async (): Promise<Beginning[]> => {
-      const answers = await launchers.all("begin-step", { name, application, isService, by });
+      const answers = await launchers.all("begin-provisioner", { name, application, isService, by });
       launchers.noteLeader(answers);
       return answers;
     };

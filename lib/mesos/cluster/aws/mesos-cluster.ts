@@ -435,7 +435,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       options,
       oldest,
       mirror: options.artifactMirror,
-      // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
+      // services stop, and agents are drained, before their volumes are removed and their routers and outbound rules close
       reach: [...this.ready, this.#volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
       volumeAgents: this.#volumes.agents,

@@ -219,7 +219,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       options: props,
       oldest: guard.props.oldest,
       mirror: props.artifactMirror,
-      // services stop before their volumes are released and their routers close
+      // services stop before their volumes are removed and their routers close
       reach: [...this.ready, this.#volumes.removal, this.#routers.removal],
       routers: this.#routers,
       volumeAgents: this.#volumes.agents,

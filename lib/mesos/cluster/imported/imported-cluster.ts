@@ -165,7 +165,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       masterUrl: attributes.masterUrl,
       options: attributes,
       isPlainMesos: isPlainMesos(attributes),
-      // services stop before their volumes are released
+      // services stop before their volumes are removed
       reach: volumes ? [volumes.removal] : [],
       agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
       masterType,

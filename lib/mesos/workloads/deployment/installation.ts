@@ -55,7 +55,7 @@ export function installOnLaunchers(
     archiveFile: archive && childOf(scope, "Files", (id) => new FilesAsset(scope, id, archive)).path,
     hasHeldSecrets: sent.length > 0 || undefined,
   });
-  return [...sent.map((input) => localStep(scope, "send-secrets", { ...task, ...input })), last];
+  return [...sent.map((input) => localStep(scope, "stage-secrets", { ...task, ...input })), last];
 }
 
 /**

@@ -127,7 +127,7 @@ export class Teardown extends Construct {
       owner: { ...this.owner, id: "${self.id}" },
       declared: this.names,
     });
-    const launcher = this.create("Launcher", localStep(this, "remove-launcher", removal), {
+    const launcher = this.create("Launcher", localStep(this, "uninstall-launcher", removal), {
       own: { service: "" },
     });
     this.launcher = launcher;

@@ -3,7 +3,7 @@ import { Fn, type TerraformCondition, type TerraformResource, Token } from "cdkt
 import type { Construct } from "constructs";
 import { localOf } from "../../../private/shared-children";
 import { FILE_PREFIX } from "../../../contracts/definition-format";
-import type { SentSecrets } from "../../../contracts/deploy-steps";
+import type { StagedSecrets } from "../../../contracts/deploy-steps";
 import { addCheck } from "../../../private/kept-value";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { FILE_LIMITS } from "../task-properties/file-source";
@@ -26,7 +26,7 @@ const MOST_ROUTE_BYTES = 96_000;
 const FILE_STEPS = 4;
 
 /** The inputs of the steps that send them. The synth does not know the size of files, so the last steps may get nothing. */
-export function sentSecrets(scope: Construct, all: Secrets): SentSecrets[] {
+export function sentSecrets(scope: Construct, all: Secrets): StagedSecrets[] {
   const { files, others } = inBase64(scope, all);
   const secrets = Object.fromEntries(
     others.map(([name, value]) => [name, Token.asString(Fn.sensitive(value))]),

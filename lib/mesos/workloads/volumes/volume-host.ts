@@ -21,7 +21,7 @@ export interface VolumeHostProps {
   readonly isOnAws: boolean;
   /** Resources that exist once the host is an agent. */
   readonly ready: readonly ITerraformDependable[];
-  /** The resource that releases volumes. A volume gets no data before that knows it. */
+  /** The resource that removes volumes. A volume gets no data before that knows it. */
   readonly removal: ITerraformDependable;
 }
 

@@ -15,7 +15,7 @@ import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { localStep } from "../../ssh/step";
-import type { VolumeRelease } from "../../../contracts/deploy-steps";
+import type { VolumeRemoval } from "../../../contracts/deploy-steps";
 import type { Owner } from "../../../contracts/requests/deploys";
 import type { HostVolumeProps, IVolume, VolumeOptions, VolumePlace, VolumeProps } from "./volume";
 import type { VolumeAgent, VolumeAgents } from "./volume-agent";
@@ -58,7 +58,7 @@ export interface RegisteredVolume {
   readonly fate: "keep" | "delete" | "discard";
   /** Lines that report what its removal has kept, and how to delete that; empty if nothing is kept. */
   readonly kept: string;
-  /** A changed value releases the volume from its agent. */
+  /** A changed value removes the volume from its agent. */
   readonly mount?: string;
   /** The id by which its agent knows who has it, if another stack could take it over. */
   readonly owner?: string;
@@ -87,19 +87,19 @@ export abstract class Volumes extends Construct {
     return volumes?.isImported ? undefined : volumes;
   }
 
-  /** Releases a volume that leaves the code or is destroyed, and deletes a folder that may go. */
+  /** Removes a volume that leaves the code or is destroyed, and deletes a folder that may go. */
   public readonly removal: TerraformData;
   /** Lists the data that is kept, as the last step of a destroy. */
   public readonly report: TerraformData;
   private readonly volumes: RegisteredVolume[] = [];
 
-  /** @param place more input for the step `release-volume` */
+  /** @param place more input for the step `remove-volume` */
   protected constructor(
     protected readonly cluster: Construct,
     id: string,
     private readonly common: VolumesProps,
     public readonly agents: VolumeAgents,
-    private readonly place: Pick<VolumeRelease, "owner" | "isOnAws">,
+    private readonly place: Pick<VolumeRemoval, "owner" | "isOnAws">,
   ) {
     super(cluster, id);
     const { root } = this.node;
@@ -224,7 +224,7 @@ export abstract class Volumes extends Construct {
       ...this.volumes.filter(({ fate }) => fate === "keep").map(({ volume }) => volume.volumeName),
       ...(this.agents.isOnAws ? [] : (this.successors() ?? []).map(({ name }) => name)),
     ];
-    const release = {
+    const input = {
       ...this.place,
       access: storedAccess(this, ssh),
       root: stored("root"),
@@ -238,8 +238,8 @@ export abstract class Volumes extends Construct {
       hosts: "${each.value.machine}",
       root: VolumeHost.ROOT,
       steps: [
-        localStep(this, "release-volume", () => ({
-          ...release,
+        localStep(this, "remove-volume", () => ({
+          ...input,
           kept: kept(),
           successors: this.successors(),
         })),
@@ -261,7 +261,7 @@ export abstract class Volumes extends Construct {
   }
 
   /** The volumes of the other stacks that do not ask to start empty. If one of them leaves this stack, it has moved. */
-  private successors(): VolumeRelease["successors"] {
+  private successors(): VolumeRemoval["successors"] {
     const all = this.inOtherStacks.flatMap((other) =>
       other.volumes
         .filter(({ options }) => options.startEmpty !== true)

@@ -61,7 +61,7 @@ export function imageStoreHandlers(large: LargeFiles): Handlers<ImageStoreReques
       await store.add(storedName(image), configuration);
       return null;
     }),
-    "keep-image": withStore(async (context, store, { image, versions }) => {
+    "retain-image": withStore(async (context, store, { image, versions }) => {
       await addVersions(context, versions);
       await keep(context, store, storedName(image));
       // A damaged definition may need any image.

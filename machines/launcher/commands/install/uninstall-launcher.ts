@@ -11,7 +11,7 @@ import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { namesOwnedBy, type Owner, readClaims } from "../owners";
 import { endOutgoing } from "../services/outgoing";
-import { release } from "../services/release-service";
+import { removeOwnedTask } from "../services/remove-task";
 import { logStopped, stopTasks } from "../services/stop-task";
 import { removeImageStore } from "./programs";
 import { installLock, removeUnits } from "./units";
@@ -33,7 +33,7 @@ const jobNames = ({ files, paths }: Host): string[] => namesWith(files.list(path
 async function stopOwn(context: Context, owner: Owner, declared: readonly string[]): Promise<void> {
   await endOutgoing(context, owner);
   // Such as one that it has left to a stack that was never deployed.
-  for (const name of namesOwnedBy(context, owner)) await release(context, name, owner);
+  for (const name of namesOwnedBy(context, owner)) await removeOwnedTask(context, name, owner);
   await stop(
     context,
     declared.filter((name) => readClaims(context, name).length === 0),

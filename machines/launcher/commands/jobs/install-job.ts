@@ -34,7 +34,7 @@ import { type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
 import { isOwn, readClaims, takeOver } from "../owners";
 import { installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
-import { shortages } from "./job-room";
+import { shortages } from "./job-capacity";
 import { serveMetrics } from "./metrics-asset";
 
 /** A smaller difference between two clocks may be the time that a command takes to arrive. */

@@ -8,7 +8,7 @@ import { SingleRun } from "./single-run";
 /** How long the last user of a stopped service's volumes may take to end. After that, they become read-only. */
 const VOLUMES_SEC = 20;
 
-const HOLD = { waitSec: 10, mostSec: 30, pollSec: 0.05 };
+const SUSPENSION = { waitSec: 10, mostSec: 30, pollSec: 0.05 };
 
 export const runOnce: Handler<"run-once"> = {
   async run(context, params, emit) {
@@ -56,14 +56,14 @@ async function withOffers(
   return undefined;
 }
 
-export const holdStarts: Handler<"hold-starts"> = {
+export const suspendStarts: Handler<"suspend-starts"> = {
   async run(context, _, emit) {
     const { clock, pause } = context;
-    const release = await lockOffers(context, HOLD.waitSec);
+    const release = await lockOffers(context, SUSPENSION.waitSec);
     if (release === undefined) return;
-    emit("held");
-    const deadline = clock.elapsed() + HOLD.mostSec;
-    while (clock.elapsed() < deadline && (await pause(HOLD.pollSec)));
+    emit("suspended");
+    const deadline = clock.elapsed() + SUSPENSION.mostSec;
+    while (clock.elapsed() < deadline && (await pause(SUSPENSION.pollSec)));
     release();
   },
 };

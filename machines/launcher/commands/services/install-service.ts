@@ -26,7 +26,7 @@ import { type Context, Failure, leadsNow, requireName } from "../command";
 import { noteOutcome } from "../images/failed-versions";
 import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
-import { heldSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
+import { stagedSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { outgoingServices } from "./outgoing";
 import { keepPrevious, readPrevious } from "./previous";
 import { awaitedRoutesFile, stoppedFile, requireAmendment, unstartedFile } from "./service-files";
@@ -45,7 +45,7 @@ export const installService: Handler<"install-service"> = {
     const [name, generation] = [requireName(params.name), requireGeneration(params.generation)];
     await withUpload(context, params, async (upload) => {
       // A deploy repeats the request if its connection breaks. A failure could then undo a good update.
-      const isGone = params.hasHeldSecrets && heldSecrets(context, params) === undefined;
+      const isGone = params.hasHeldSecrets && stagedSecrets(context, params) === undefined;
       if (isGone && readService(context, name).wanted[0]?.declaredAt === generation) return;
       markAwaited(context, name);
       await takeOverRoutes(context);

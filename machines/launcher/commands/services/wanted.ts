@@ -146,7 +146,7 @@ export async function startTasks(
   tasks: readonly string[],
   retries = true,
 ): Promise<void> {
-  await releaseRoutes(context, name);
+  await offerDeferredRoutes(context, name);
   for (const task of tasks)
     if (retries && readCompletion(context, task)?.failure) revokeCompletion(context, task);
   for (const fileOf of [stoppedFile, leftDownFile]) context.files.remove(fileOf(context, name));
@@ -154,7 +154,7 @@ export async function startTasks(
 }
 
 /** Gives a service that was only created its routes, because it is about to start. */
-export async function releaseRoutes(context: Context, name: string): Promise<void> {
+export async function offerDeferredRoutes(context: Context, name: string): Promise<void> {
   const routes = context.files.read(unstartedFile(context, name));
   if (routes === undefined) return;
   await offerRoutes(context, name, routes || undefined);

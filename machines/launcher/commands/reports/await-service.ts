@@ -17,7 +17,7 @@ import { AwaitedUpdate, WaitEnd } from "../../updates/awaited";
 import { imageCheckText } from "../../updates/slow-start";
 import { type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
-import { shortages } from "../jobs/job-room";
+import { shortages } from "../jobs/job-capacity";
 import { awaitRoutes } from "../routes/await-routes";
 import { takeProvenMark } from "../services/proven-mark";
 import { awaitedRoutesFile, requireCurrent } from "../services/service-files";

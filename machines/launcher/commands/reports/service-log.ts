@@ -13,7 +13,7 @@ const MOST_TRIES = 3;
 /** Number of runs whose agents are asked at once. */
 const AT_ONCE = 16;
 
-export const taskLog: Handler<"service-log"> = {
+export const serviceLog: Handler<"service-log"> = {
   async run(context, { services: names, lines, follow }, emit) {
     requireCount(lines);
     const services = names.map((name) => readService(context, requireName(name)));

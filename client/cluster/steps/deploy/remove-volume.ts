@@ -1,14 +1,14 @@
 import { posix } from "node:path";
-import type { VolumeRelease } from "../../../../lib/contracts/deploy-steps";
+import type { VolumeRemoval } from "../../../../lib/contracts/deploy-steps";
 import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
 import { type Machine, wasReplaced } from "../../ssh/machine";
-import { releaseCommand } from "../../volumes/release-command";
+import { removalCommand } from "../../volumes/removal-command";
 import { connectOne } from "../connect";
 import { machinesOf } from "../machines";
 import { report } from "../report";
 
 /** Fails if it cannot delete the data, except on AWS and on hosts that are gone. It also fails for a move that would lose data. */
-export async function releaseVolume(input: VolumeRelease): Promise<void> {
+export async function removeVolume(input: VolumeRemoval): Promise<void> {
   const { access, folder, isOnAws } = input;
   const volume = posix.basename(folder);
   const say = (text: string): void => report({ text });
@@ -24,7 +24,7 @@ export async function releaseVolume(input: VolumeRelease): Promise<void> {
   const fate = isSpared ? "keep" : input.fate;
 
   const machine = await connectOne(access);
-  const outcome = await machine.run(releaseCommand({ ...input, fate }), { failsIfRefused: isOnAws });
+  const outcome = await machine.run(removalCommand({ ...input, fate }), { failsIfRefused: isOnAws });
   if (outcome.status === EXIT_CODES.takenVolume)
     return say(`The volume ${volume} on ${host} stays as it is, because another stack has taken it over.`);
   const isDone = outcome.status === 0 || wasReplaced(machine, outcome);
@@ -39,7 +39,7 @@ export async function releaseVolume(input: VolumeRelease): Promise<void> {
 }
 
 /** Terraform deletes a disk that leaves its stack, so the next stack gets the data only from the last snapshot. This step comes before that. */
-function refuseMove(volume: string, { fate, successors = [] }: VolumeRelease): void {
+function refuseMove(volume: string, { fate, successors = [] }: VolumeRemoval): void {
   const next = successors.find(({ name }) => name === volume);
   if (next === undefined || (fate === "keep" && next.usesKeptData)) return;
   const fixes: Record<string, string> = {

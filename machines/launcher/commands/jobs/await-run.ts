@@ -7,7 +7,7 @@ import { describeRun, endingOf, isAtLimit, hasSucceeded, type Run } from "../../
 import { droppedOf } from "../../protection/refusals";
 import { type Context, Failure } from "../command";
 import { TaskOutput } from "../reports/output";
-import { shortages } from "./job-room";
+import { shortages } from "./job-capacity";
 import { hindranceOf, requireJob, sandboxOf } from "./planned";
 
 const LOOK_SEC = 0.5;

@@ -17,7 +17,7 @@ import {
 import { taskResourcesBesideMaster } from "../../../lib/machine/instance-type";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { mastersOf } from "../../../client/cluster/launcher";
-import { JobRoom } from "../../../cli/deploy/job-room";
+import { JobCapacity } from "../../../cli/deploy/job-capacity";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
 import type { Template } from "../../../client/stacks/template";
 import { progress } from "../../../client/terminal/print";
@@ -127,7 +127,7 @@ function runOn({ cpus, memoryMiB }: typeof RENTED, template: Template): void {
     );
 }
 
-async function warnings(template: Template, room = new JobRoom()): Promise<string> {
+async function warnings(template: Template, room = new JobCapacity()): Promise<string> {
   const { signal } = new AbortController();
   const failure = await room.warn([{ name: "test", folder: "/stack", template }], signal).catch(String);
   return jest.mocked(progress).mock.calls.splice(0).join("") + (failure ? `\n${failure}` : "");
@@ -164,7 +164,7 @@ it("a deploy fails for a larger backup, and a stack without jobs asks only if it
   expect(warning).toMatch(/job backup has no room.*500 MiB.*10\.0\.1\.1 has 432 of 1200 MiB/);
   expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no room");
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
-  const room = new JobRoom();
+  const room = new JobCapacity();
   room.hear(`null_resource.Web (local-exec): ${stepLine({ lacksRoom: true })}`);
   expect(await warnings(other, room)).toBe(warning);
 });

@@ -1,5 +1,5 @@
 import { MISFIT_FILE } from "../../../lib/contracts/image-settings";
-import { awaitService } from "../../../machines/launcher/commands/reports/wait-service";
+import { awaitService } from "../../../machines/launcher/commands/reports/await-service";
 import { ownContext } from "../../../machines/launcher/commands/run-command";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { writeCompletion } from "../../../machines/launcher/model/completion";

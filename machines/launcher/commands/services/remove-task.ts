@@ -1,5 +1,5 @@
 import type { ParamsOf } from "../../../../lib/contracts/requests";
-import type { Release } from "../../../../lib/contracts/requests/deploys";
+import type { RemovalResult } from "../../../../lib/contracts/requests/deploys";
 import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
 import { recordRemoval } from "../../releases/record";
@@ -7,17 +7,17 @@ import { takeRoutes } from "../../routes/versions";
 import { changing, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
 import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
-import { dropHeldSecrets } from "../upload";
+import { dropStagedSecrets } from "../upload";
 import { heirsOf, markOutgoing, mayLinger } from "./outgoing";
 import { outgoingFile } from "./service-files";
 import { kindOf, removeServices } from "./remove-services";
 
-export const releaseService: Handler<"release-service"> = {
+export const removeTask: Handler<"remove-task"> = {
   // The last job takes a link in Mesos' own folder with it.
   isHosted: (host, { name }) => kindOf(host, name) === "service",
   async run(context, { name, owner, by, ...plans }) {
     const heirs = heirsOf(context, [requireName(name)]);
-    const fate = await release(context, name, owner, plans);
+    const fate = await removeOwnedTask(context, name, owner, plans);
     if (fate.keptFor === undefined) await recordRemoval(context, name, by);
     if (fate.keptFor === undefined && !fate.isOutgoing)
       for (const heir of heirs) await changing(context, heir, () => takeRoutes(context, heir));
@@ -25,13 +25,13 @@ export const releaseService: Handler<"release-service"> = {
   },
 };
 
-export function release(
+export function removeOwnedTask(
   context: Context,
   name: string,
   owner: Owner,
-  { successor, declared = [] }: Pick<ParamsOf<"release-service">, "successor" | "declared"> = {},
-): Promise<Release> {
-  dropHeldSecrets(context, { name, owner });
+  { successor, declared = [] }: Pick<ParamsOf<"remove-task">, "successor" | "declared"> = {},
+): Promise<RemovalResult> {
+  dropStagedSecrets(context, { name, owner });
   return changing(context, name, async () => {
     if (hasDamagedClaims(context, name))
       throw new Failure(

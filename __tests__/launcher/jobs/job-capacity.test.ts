@@ -23,7 +23,7 @@ let host: TestHost;
 
 const run = (name: string, ...args: string[]) =>
   host.run(name, COMMANDS[name] as Command, asDeploy(name, args));
-const report = async () => (await run("job-room")).stdout;
+const report = async () => (await run("job-capacity")).stdout;
 const scalars = (amounts: Amounts): Scalar[] =>
   Object.entries({ cpus: 0.1, ...amounts }).map(([name, value]) => ({
     name,
@@ -137,5 +137,5 @@ it("does not guess while an agent or the leader is away", async () => {
   host.state = masterState([], { slaves: host.state?.slaves, recovered_slaves: [agentJson(2)] });
   expect(await report()).toBe("");
   host.state = undefined;
-  expect(await run("job-room")).toEqual({ code: 0, stdout: "", stderr: "" });
+  expect(await run("job-capacity")).toEqual({ code: 0, stdout: "", stderr: "" });
 });

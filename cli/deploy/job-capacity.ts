@@ -8,7 +8,7 @@ import { deployedClusters } from "./deployed-clusters";
 import { type DeployedStack, unchangedIn } from "./service-check";
 
 /** Warns at the end of a deploy of the jobs for which the services leave no room. Only the masters know all sizes, and all projects. */
-export class JobRoom {
+export class JobCapacity {
   /** Whether a master has warned during the deploy. That job may belong to another stack. */
   private hasHeard = false;
   private stopsBackup = false;
@@ -46,7 +46,7 @@ export class JobRoom {
   private async askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
     signal.throwIfAborted();
     const found = await mastersOf(cluster)
-      .any("job-room", {})
+      .any("job-capacity", {})
       .catch(() => []);
     this.stopsBackup ||= found.some(({ isBackup }) => isBackup);
     return found.map(({ text }) => text);

@@ -29,7 +29,7 @@ afterEach(() => {
 });
 
 function answer(cases: string): void {
-  const usual = `begin-step*) echo '{"pending":[],"generation":20300101000000}' ;;
+  const usual = `begin-provisioner*) echo '{"pending":[],"generation":20300101000000}' ;;
     install-service*) echo '{"isLeading":true}' ;;
     await-update*) echo '{"outcome":"running"}' ;;
     report-failure*) echo '{"others":[]}' ;;`;
@@ -40,7 +40,7 @@ function answer(cases: string): void {
   );
 }
 
-function start(more: Partial<StepInputs["start-service"]> = {}, env: Record<string, string> = {}) {
+function start(more: Partial<StepInputs["install-service"]> = {}, env: Record<string, string> = {}) {
   const access = accessTo(sandbox.path("key"), ["127.0.0.1/i-1"], { port: server.port, timeoutSec: "60" });
   const task = {
     name: "web",
@@ -52,7 +52,7 @@ function start(more: Partial<StepInputs["start-service"]> = {}, env: Record<stri
   };
   return runStep(
     sandbox,
-    "start-service",
+    "install-service",
     { access, root: sandbox.path("there/my launcher"), ...task, limitSec: 60, ...more },
     env,
   );
@@ -108,14 +108,17 @@ it.each([
 
   const [{ code }] = await Promise.all([start(), broken]);
 
-  expect([code, requests()]).toEqual([0, ["begin-step", "install-service", "await-update", "await-update"]]);
+  expect([code, requests()]).toEqual([
+    0,
+    ["begin-provisioner", "install-service", "await-update", "await-update"],
+  ]);
 });
 
 it("fails with the launcher's message if the installation does, and waits for nothing", async () => {
   answer("install-service*) echo refused; false ;;");
 
   expect(await start()).toMatchObject({ code: 1, stderr: "refused\n" });
-  expect(requests()).toEqual(["begin-step", "install-service"]);
+  expect(requests()).toEqual(["begin-provisioner", "install-service"]);
 });
 
 it("fails without a rollback if a router does not serve the service, also where its start would be enough", async () => {
@@ -125,7 +128,7 @@ it("fails without a rollback if a router does not serve the service, also where 
   const application = { name: "shop", deploy: "1", versions: {}, awaited: [], started: ["web"] };
 
   expect(await start({ application })).toMatchObject({ code: 1, stderr: "a line\nweb: no router\n" });
-  expect(requests()).toEqual(["begin-step", "install-service", "await-update"]);
+  expect(requests()).toEqual(["begin-provisioner", "install-service", "await-update"]);
 
   const { stderr } = await start({}, { [EVENTS_VARIABLE]: "json" });
   expect(eventIn(stderr.trimEnd().split("\n").at(-1) ?? "")?.failure).toMatchObject({

@@ -7,7 +7,7 @@ import { changing } from "../command";
 import { requireJob } from "./planned";
 
 /** With `isOnce`, a deploy continues the run of an interrupted one. */
-export const askRun: Handler<"ask-run"> = {
+export const runJob: Handler<"run-job"> = {
   run(context, params) {
     const { name } = requireJob(context, params.name);
     return changing(context, name, async () => {
