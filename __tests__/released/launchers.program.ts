@@ -1,0 +1,70 @@
+/** Until the next deploy, new commands meet the launcher of `DOCUMENTED_RELEASE`. A colleague's commands of that release meet a new one. */
+import { join } from "node:path";
+import { Session } from "../../client/cluster/launcher/session";
+import { checkOutRelease, DOCUMENTED_RELEASE } from "../../development/package/extract-commit";
+import type { RequestName } from "../../lib/contracts/requests";
+import { FORMER_NAMES } from "../../lib/contracts/requests/former-names";
+import { HANDLERS } from "../../machines/launcher/api/handlers";
+import { withoutLauncher } from "../../machines/launcher/system/control-socket";
+import { channelTo } from "../launcher/support/in-process";
+import { definitionOf } from "../launcher/support/mesos-state";
+import { TestHost } from "../launcher/support/test-host";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
+
+const TODAY = { Session, HANDLERS, withoutLauncher, channelTo, TestHost };
+type Code = typeof TODAY;
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+
+let released: Code;
+beforeAll(() => {
+  checkOutRelease(directory, DOCUMENTED_RELEASE, ["__tests__/launcher/support", "__tests__/support"]);
+  const modules = [
+    "client/cluster/launcher/session",
+    "machines/launcher/api/handlers",
+    "machines/launcher/system/control-socket",
+    "__tests__/launcher/support/in-process",
+    "__tests__/launcher/support/test-host",
+  ].map((path) => jest.requireActual<object>(join(directory, path)));
+  released = Object.assign({}, ...modules) as Code;
+}, 120_000);
+
+/** A master that has the service `web`, and a function that sends it a request. */
+function connect(client: Code, launcher: Code) {
+  const host = new launcher.TestHost();
+  host.install(definitionOf("web-1-20260101000000"));
+  const session = new client.Session("master", (_, to) =>
+    launcher.channelTo(host, launcher.withoutLauncher(host), to),
+  );
+  return (request: string, params = {}): Promise<unknown> =>
+    host.clock.until(session.ask(request as RequestName, params as never));
+}
+
+const OWNER = { id: "1", stack: "shop" };
+
+it.each([
+  ["today's commands with the released launcher", true, ["stop", "start", "remove-task"], "isStopped"],
+  ["the released commands with today's launcher", false, ["pause", "resume", "release-service"], "isPaused"],
+] as const)("%s stop, start and remove a service", async (_, isNew, [stop, start, removal], field) => {
+  const send = isNew ? connect(TODAY, released) : connect(released, TODAY);
+
+  await send(stop, { name: "web" });
+  expect(await send("declarations")).toMatchObject([{ name: "web", [field]: true }]);
+  expect(await send("status")).toMatchObject([{ service: "web", unit: "inactive" }]);
+
+  await send(start, { name: "web" });
+  expect(await send("declarations")).toMatchObject([{ name: "web", [field]: false }]);
+  expect(await send("status")).toMatchObject([{ service: "web", unit: "active" }]);
+
+  await send(removal, { name: "web", owner: OWNER });
+  expect(await send("declarations")).toEqual([]);
+});
+
+it("each released request has its name still, or is a former name", () => {
+  // Only a response with `awaitsRoutes` leads to this one, and today's launcher sends none.
+  const names = Object.keys(released.HANDLERS).filter((name) => name !== "take-routes");
+
+  expect(names.filter((name) => !(name in HANDLERS)).sort()).toEqual(Object.values(FORMER_NAMES).sort());
+  expect(names.filter((name) => name in FORMER_NAMES)).toEqual([]);
+});
