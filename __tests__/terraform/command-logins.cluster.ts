@@ -41,13 +41,9 @@ describe("the logins of a command, with a real sshd", () => {
     for (const user of ["machine", "bastion"]) write(`${user}.keys`, key.public);
     sshdPort = await freePort();
     const program = fromConda("openssh", "openssh=10.5p1", "sshd");
-    const server = spawn("unshare", [
-      "-rm",
-      join(__dirname, "../support/bin/run-sshd"),
-      program,
-      home,
-      `${sshdPort}`,
-    ]);
+    fs.writeFileSync(join(home, "sudo"), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
+    const args = ["-rm", join(__dirname, "../support/bin/run-sshd"), program, home, `${sshdPort}`];
+    const server = spawn("unshare", args, { env: { ...process.env, PATH: `${home}:${process.env.PATH}` } });
     sshd = server;
     await Promise.all([once(server.stderr, "data"), once(relay.listen(0, "127.0.0.1"), "listening")]);
   });
@@ -142,6 +138,28 @@ describe("the logins of a command, with a real sshd", () => {
       expect(output).toBe("255\nsaved");
     },
   );
+
+  it.each([
+    ["a command", `await ssh.onHost(cluster, "a", "true")`],
+    ["a blocking command", `ssh.onMaster(cluster, "true")`],
+    ["the script", ""],
+  ])("keep a lock behind a bastion at Ctrl-C, if %s has opened them", async (_, first) => {
+    write("lock", "echo locked; cat >/dev/null");
+    const output = await command(
+      `process.on("SIGINT", () => {});
+      ${first};
+      const lock = ssh.startDetachedScript(cluster, "a", "${home}/lock");
+      console.log(await ssh.firstLine(lock));
+      process.kill(0, "SIGINT");
+      await require("timers/promises").setTimeout(500);
+      say(await ssh.onHost(cluster, "a", "echo cleaned"));
+      lock.input.end();
+      await lock.ended;`,
+      viaBastion(),
+    );
+
+    expect([output, logins]).toEqual(["locked\ncleaned", 2]);
+  });
 
   it("report a broken connection, repeat no command, and log in again", async () => {
     const output = command(

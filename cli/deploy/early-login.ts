@@ -54,7 +54,7 @@ async function beginLogins(project: string, options: LoginOptions): Promise<(() 
   if (declared === undefined || !canLogInEarly(declared)) return [];
   const cluster = await withKeyAgents(declared);
   return cluster.masters.flatMap((host) => {
-    const args = sshArgs(cluster, host, "detached");
+    const args = sshArgs(cluster, host, "open");
     const socket = socketIn(args);
     if (socket === undefined) return [];
     const ssh = spawn("ssh", [...args, "true"], { detached: true, stdio: "ignore" });

@@ -33,7 +33,7 @@ function declared(own: object = {}): DeclaredCluster {
 }
 
 it.each<[string, () => DeclaredCluster[], string[]]>([
-  ["a known master", () => [declared()], ["known detached"]],
+  ["a known master", () => [declared()], ["known open"]],
   ["no master without a recorded host key", () => [declared({ masters: ["new"] })], []],
   ["no jump host without one", () => [declared({ bastion: { host: "new", port: 22 } })], []],
   ["no master if that needs a passphrase", () => [declared({ privateKeyFile: locked })], []],

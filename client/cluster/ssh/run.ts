@@ -8,7 +8,7 @@ import { BlankMaster, NotDeployed } from "../not-deployed";
 import { explainedRefusal, refusalIn } from "./changed-host-key";
 import { RAN_NOTHING, runSession, runSessionSync, type Session, type SessionOptions } from "./session";
 import { NO_SHELL } from "./login-shell";
-import { NO_SOCKET, socketIn, stopSharing } from "./sharing";
+import { isOpening, NO_SOCKET, socketIn, stopSharing } from "./sharing";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh-args";
 
 /** Result of a command on a host. */
@@ -30,11 +30,37 @@ const opening = new Set<string>();
 const LOGIN_MS = 3_000;
 const POLL_MS = 20;
 
+/**
+ * The login for a try. The first opens the shared connection outside the terminal, so that Ctrl-C leaves it to the command's clean-up.
+ * If a proxy fails there, it may have to ask for a password. The last try is a login of its own, which shows the proxy's errors.
+ */
+function loginFor(cluster: DeployedCluster, host: string, tries: number) {
+  const mayAsk = tries === 1 && process.stdin.isTTY && cluster.bastion === undefined;
+  const login = sshArgs(cluster, host, tries === 0 || mayAsk ? "open" : "own");
+  return { login, sparesProxy: tries === 0 && isOpening(login) };
+}
+
 /** Runs a command on a host, and blocks until it ends. */
-function runOn(cluster: DeployedCluster, host: string, command: string, input?: Buffer): RemoteRun {
-  const attempt = (login: readonly string[]): RemoteRun =>
-    resultOn(host, login, runSessionSync(login, command, input)) ?? attempt(sshArgs(cluster, host, "own"));
-  return attempt(sshArgs(cluster, host, "open"));
+function runOn(
+  cluster: DeployedCluster,
+  host: string,
+  command: string,
+  input?: Buffer,
+  first = loginFor(cluster, host, 0),
+): RemoteRun {
+  for (let tries = 0; ; tries++) {
+    const { login, sparesProxy } = tries === 0 ? first : loginFor(cluster, host, tries);
+    const run = resultOn(host, login, runSessionSync(login, command, input, sparesProxy));
+    if (run !== undefined) return run;
+  }
+}
+
+/** Opens the shared connection for a session that cannot be repeated. If that fails, the session's own login shows why. */
+export function openedLogin(cluster: DeployedCluster, host: string): string[] {
+  const first = loginFor(cluster, host, 0);
+  if (!isOpening(first.login)) return first.login;
+  runOn(cluster, host, "true", undefined, first);
+  return sshArgs(cluster, host);
 }
 
 /** Runs a command on a host. If another session is logging in there, it waits for that connection. */
@@ -44,27 +70,28 @@ export async function onHost(
   command: string,
   options: SessionOptions = {},
 ): Promise<RemoteRun> {
-  const attempt = async (login: readonly string[]): Promise<RemoteRun> =>
-    resultOn(host, login, await runSession(login, command, options)) ??
-    attempt(sshArgs(cluster, host, "own"));
-  const login = sshArgs(cluster, host, options.detached ? "detached" : "open");
-  const socket = socketIn(login);
-  if (socket === undefined || fs.existsSync(socket)) return attempt(login);
+  const first = loginFor(cluster, host, 0);
+  const attempt = async (tries = 0): Promise<RemoteRun> => {
+    const { login, sparesProxy } = tries === 0 ? first : loginFor(cluster, host, tries);
+    const session = await runSession(login, command, { ...options, sparesProxy });
+    return resultOn(host, login, session) ?? attempt(tries + 1);
+  };
+  const socket = socketIn(first.login);
+  if (socket === undefined || fs.existsSync(socket)) return attempt();
   if (opening.has(socket)) {
     const until = Date.now() + LOGIN_MS;
     while (Date.now() < until && opening.has(socket) && !fs.existsSync(socket)) await sleep(POLL_MS);
-    return attempt(login);
+    return attempt();
   }
   opening.add(socket);
-  return attempt(login).finally(() => opening.delete(socket));
+  return attempt().finally(() => opening.delete(socket));
 }
 
-/** Undefined if the command needs a login of its own: ssh could not create its socket, or a proxy has failed whose reason it hides. */
+/** Undefined if the command needs another login: ssh could not create its socket, or a proxy has failed whose reason it hides. */
 function resultOn(host: string, login: readonly string[], session: Session): RemoteRun | undefined {
   const { status, stdout, stderr, log, greeting } = session;
   const isLost = status === SSH_COULD_NOT_CONNECT;
-  // The option may be only in the proxy's command, if the bastion's key is recorded and the machine's is not.
-  if (isLost && greeting === undefined && login.some((arg) => arg.includes("ControlMaster=auto"))) {
+  if (isLost && greeting === undefined && isOpening(login)) {
     if (NO_SOCKET.test(log)) stopSharing();
     if (NO_SOCKET.test(log) || PROXY_ENDED.test(log)) return undefined;
   }

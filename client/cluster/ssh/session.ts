@@ -1,6 +1,7 @@
 /** One run of ssh, for a command or a step. It separates the output of the remote command from that of the login shell. */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
 import { AfterGreeting, readableLine } from "./login-shell";
 import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
@@ -19,6 +20,8 @@ export interface SessionOptions {
   readonly onStart?: (ssh: ChildProcessWithoutNullStreams) => void;
   /** Whether ssh must survive Ctrl-C and the end of this process. */
   readonly detached?: boolean;
+  /** Whether Ctrl-C must end only ssh itself, and not its proxy. The proxy then cannot use the terminal. */
+  readonly sparesProxy?: boolean;
   /** Ends ssh. */
   readonly signal?: AbortSignal;
 }
@@ -55,9 +58,10 @@ export function startSession(args: readonly string[], command: string, detached 
 export async function runSession(
   args: readonly string[],
   command: string,
-  { input = "", keepsInputOpen, onLine, onErrors, onStart, detached, signal }: SessionOptions,
+  { input = "", keepsInputOpen, onLine, onErrors, onStart, detached, sparesProxy, signal }: SessionOptions,
 ): Promise<Session> {
-  const ssh = startSession(args, command, detached);
+  const ssh = startSession(args, command, detached === true || sparesProxy);
+  if (sparesProxy && !detached) endAtInterrupt(ssh);
   const kill = () => void ssh.kill();
   // The caller wants nothing more, so the end need not wait for late errors.
   const abort = () => (kill(), void ssh.stderr.destroy());
@@ -101,13 +105,26 @@ export async function runSession(
   return { ...end, stdout: onLine ? "" : stdout, stderr };
 }
 
-/** The same for callers that cannot wait for a promise. */
+/**
+ * Lets the terminal's signals end an ssh in another process group: an idle process gets them in its place. A listener would keep them
+ * from ending this process.
+ */
+function endAtInterrupt(ssh: ChildProcess): void {
+  const idle = spawn("cat", { stdio: ["pipe", "ignore", "ignore"] });
+  idle.on("exit", (_, signal) => signal && ssh.kill(signal)).on("error", () => undefined);
+  for (const handle of [idle, idle.stdin as Socket]) handle.unref();
+  ssh.once("close", () => idle.stdin.destroy());
+}
+
+/** The same as `runSession`, for callers that cannot wait for a promise. */
 export function runSessionSync(
   args: readonly string[],
   command: string,
   input: string | Buffer = "",
+  detached = false,
 ): Session {
-  const run = spawnSync("ssh", [...args, readableLine(command)], { input, maxBuffer: 64 * 1024 * 1024 });
+  const options = { input, detached, maxBuffer: 64 * 1024 * 1024 };
+  const run = spawnSync("ssh", [...args, readableLine(command)], options);
   // A command need not read its input.
   if (run.error && run.status === null)
     return { status: SSH_COULD_NOT_CONNECT, stdout: "", stderr: "", log: run.error.message };

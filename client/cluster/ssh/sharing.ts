@@ -11,10 +11,10 @@ import type { Login } from "./login";
 /**
  * - `own`: a login of its own.
  * - `join`: uses the shared connection if that is open.
- * - `open`: also opens it. ssh then hides the errors of a proxy, so the caller must be able to try again with its own login.
- * - `detached`: the same for an ssh that must survive Ctrl-C. That ends the proxy of a connection from `open`, so it uses none of those.
+ * - `open`: also opens it. ssh then hides the errors of a proxy, so the caller must be able to try again with its own login. It must
+ *   run outside the terminal: the proxy stays in its process group, where Ctrl-C would end the connection of all sessions.
  */
-export type Sharing = "own" | "join" | "open" | "detached";
+export type Sharing = "own" | "join" | "open";
 
 /** Options with which ssh shares nothing. */
 export const UNSHARED = ["ControlMaster=no", "ControlPath=none"];
@@ -41,7 +41,7 @@ export type LentLogin = [
   keyFile: string,
 ];
 
-/** Paths of the sockets, by login and by the kind of ssh that opens them. */
+/** Paths of the sockets, by login. */
 const sockets = new Map<string, string>();
 let folder: string | undefined;
 let isEnabled = true;
@@ -49,11 +49,15 @@ let isEnabled = true;
 /** The options of ssh for a session, and whether it needs no new login. */
 export function sharingOptions(login: Login, sharing: Sharing): { options: string[]; isOpen: boolean } {
   if (sharing === "own" || !isEnabled) return { options: UNSHARED, isOpen: false };
-  const open = openSocket(login, sharing);
-  const socket = open ?? (sharing === "join" ? undefined : socketFor(login, sharing));
-  if (socket === undefined) return { options: UNSHARED, isOpen: false };
-  const role = sharing === "join" ? ["ControlMaster=no"] : OPENING;
-  return { options: [...role, `ControlPath=${socket}`], isOpen: open !== undefined };
+  const socket = sharing === "open" ? socketFor(login) : sockets.get(lineOf(login));
+  const isOpen = socket !== undefined && fs.existsSync(socket);
+  if (socket === undefined || (sharing === "join" && !isOpen)) return { options: UNSHARED, isOpen };
+  return { options: [...(isOpen ? ["ControlMaster=no"] : OPENING), `ControlPath=${socket}`], isOpen };
+}
+
+/** Whether an ssh with these arguments may open a shared connection. That may be only the bastion's, if the machine's key is not recorded. */
+export function isOpening(args: readonly string[]): boolean {
+  return args.some((arg) => arg.includes("ControlMaster=auto"));
 }
 
 /** The socket in the arguments of an ssh, if it shares its login. */
@@ -66,11 +70,6 @@ export function isClosed(socket: string): boolean {
   // Without the proxy, ssh would connect to a host named "any" if the socket closes before it answers.
   const args = ["-F", "none", "-o", "ProxyCommand=false", "-S", socket, "-O", "check", "any"];
   return spawnSync("ssh", args).status !== 0;
-}
-
-function openSocket(login: Login, sharing: Sharing): string | undefined {
-  const openers = sharing === "detached" ? ["detached"] : ["detached", "open"];
-  return openers.flatMap((opener) => sockets.get(`${opener} ${lineOf(login)}`) ?? []).find(fs.existsSync);
 }
 
 /** Gives all later sessions logins of their own. */
@@ -97,13 +96,13 @@ function lineOf({ address, record, user, port, keyFile }: Login): string {
 }
 
 /** Chooses the path of a socket, and lists it for the steps. Undefined if /tmp is not writable. */
-function socketFor(login: Login, opener: Sharing): string | undefined {
-  const key = `${opener} ${lineOf(login)}`;
+function socketFor(login: Login): string | undefined {
+  const key = lineOf(login);
   if (sockets.has(key)) return sockets.get(key);
   try {
     folder ??= createFolder();
     const [socket, list] = [`${folder}/${sockets.size}.socket`, `${folder}/logins`];
-    fs.appendFileSync(list, `${socket}\t${lineOf(login)}\n`);
+    fs.appendFileSync(list, `${socket}\t${key}\n`);
     process.env[LENT_LOGINS] = list;
     sockets.set(key, socket);
     return socket;

@@ -1,6 +1,6 @@
-import { type ChildProcess, type ChildProcessWithoutNullStreams, spawnSync } from "node:child_process";
+import type { ChildProcess, ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable, type Writable } from "node:stream";
@@ -10,7 +10,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { explainedRefusal } from "./changed-host-key";
 import { startSession } from "./session";
 import { AfterGreeting, ownBytes } from "./login-shell";
-import { socketIn } from "./sharing";
+import { openedLogin } from "./run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh-args";
 
 /** A running program whose input or output may be too large for memory. */
@@ -89,15 +89,6 @@ export function startDetachedScript(
 function scriptLine(file: string, args: readonly string[]): string {
   const script = `eval "$(echo ${readFileSync(file).toString("base64")} | base64 -d)"`;
   return ["sudo", "bash", "-c", script, basename(file), ...args].map(shellWord).join(" ");
-}
-
-/** Opens the shared connection first, because a stream cannot be repeated. If that fails, the stream's own login shows why. */
-function openedLogin(cluster: DeployedCluster, host: string): string[] {
-  const login = sshArgs(cluster, host, "open");
-  const socket = socketIn(login);
-  if (socket === undefined) return login;
-  if (!existsSync(socket)) spawnSync("ssh", [...login, "true"], { stdio: "ignore" });
-  return sshArgs(cluster, host);
 }
 
 /** The user has pressed Ctrl-C, or this process was told to end. */

@@ -45,3 +45,26 @@ it.each(["unix_listener: cannot bind to path", "Connection closed by UNKNOWN por
     expect(runSession).toHaveBeenCalledTimes(2);
   },
 );
+
+it("lets a proxy that has failed outside the terminal ask for its password, and still shares its connection", async () => {
+  writeRecord("i-4", [{ type: "ssh-ed25519", base64: "AAAA", fingerprint: "" }]);
+  jest.mocked(sharingOptions).mockImplementation((_, sharing) => ({
+    options: sharing === "own" ? UNSHARED : OPENING,
+    isOpen: true,
+  }));
+  jest
+    .mocked(runSession)
+    .mockReset()
+    .mockImplementation(async (args, _, { sparesProxy }) =>
+      sparesProxy
+        ? { status: 255, stdout: "", stderr: "", log: "Connection closed by UNKNOWN port 65535" }
+        : { status: 0, stdout: args.join(), stderr: "", log: "", greeting: "" },
+    );
+  const { isTTY } = process.stdin;
+  process.stdin.isTTY = true;
+
+  const run = onHost({ ...CLUSTER, bastion: undefined }, "192.0.2.4", "true");
+
+  expect((await run.finally(() => (process.stdin.isTTY = isTTY))).stdout).toContain("ControlMaster=auto");
+  expect(runSession).toHaveBeenCalledTimes(2);
+});
