@@ -79,6 +79,14 @@ describeTerraform("a disk that moves to the stack of its task", () => {
     expect(await read()).toContain("my rows");
   });
 
+  it("gets the data of a snapshot back", async () => {
+    const snapshot = await run("grep -om 1 'snap-[0-9a-f]*' terraform.shop.tfstate");
+    await run(`npx cdktf-mesos ssh master-1 -- 'echo later rows | sudo tee ${NOTE}'`);
+
+    expect(await run(`npx cdktf-mesos restore data ${snapshot}`)).toContain("data is restored");
+    expect(await read()).toContain("my rows");
+  });
+
   it("follows a machine that the cluster's stack replaces", async () => {
     await run("npx cdktf-mesos replace master-1 --accept");
 

@@ -1,7 +1,7 @@
 /** Lets commands know of each other. `machines/launcher/operations/conflicts.ts` decides which can run at the same time. */
-import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Cause, type Operation, OPERATION_VARIABLE } from "../../lib/contracts/requests/operations";
+import type { Cause, Operation } from "../../lib/contracts/requests/operations";
+import { currentOperation } from "../system/current-operation";
 import { progress } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { mastersOf } from "./launcher";
@@ -13,8 +13,6 @@ const SILENCE_SEC = 90;
 
 /** The pause before a master that has lost the lease, or was not reached, is asked again. */
 const RETRY_MS = 5_000;
-
-const running = new AsyncLocalStorage<Operation>();
 
 export interface Intent extends Pick<Operation, "kind" | "names" | "volumes"> {
   /** Ends the wait for another operation. */
@@ -31,7 +29,7 @@ export async function operating<T>(
   { signal, ...intent }: Intent,
   work: () => Promise<T>,
 ): Promise<T> {
-  const { id, person } = running.getStore() ?? newSignature();
+  const { id, person } = currentOperation.getStore() ?? newSignature();
   const [operation, masters, end] = [{ ...intent, id, person }, mastersOf(cluster), new AbortController()];
   // The logins overlap, so masters that are down cost only one timeout.
   const pings = masters.hosts.length > 1 ? await masters.each("ping", {}) : [];
@@ -46,7 +44,7 @@ export async function operating<T>(
       signal?.throwIfAborted();
     }
     signal?.removeEventListener("abort", cancel);
-    return await running.run(operation, work);
+    return await currentOperation.run(operation, work);
   } finally {
     end.abort();
     await Promise.all(leases.map(({ released }) => released));
@@ -55,13 +53,8 @@ export async function operating<T>(
 
 /** The operation whose work is being done, for the record of a stop. */
 export function currentCause(): Cause | undefined {
-  const operation = running.getStore();
+  const operation = currentOperation.getStore();
   return operation && { kind: operation.kind, person: operation.person };
-}
-
-/** The variables for a run of Terraform that is a part of that operation. */
-export function operationVariables(): Record<string, string> {
-  return { [OPERATION_VARIABLE]: running.getStore()?.id ?? "" };
 }
 
 /** The lease on one master. It is taken again after a reboot or a lost connection. */

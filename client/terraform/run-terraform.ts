@@ -3,8 +3,10 @@ import { once } from "node:events";
 import { totalmem } from "node:os";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
+import { OPERATION_VARIABLE } from "../../lib/contracts/requests/operations";
 import { dataEnvironment } from "../stacks/data-folder";
 import { useFolderFor } from "../stacks/folder-lock";
+import { operationId } from "../system/current-operation";
 import { exactSecrets } from "./exact-secrets";
 import { interruptOnAbort, survivingOurEnd } from "./interrupted-terraform";
 import { terraformToStart } from "./provide-terraform";
@@ -71,6 +73,7 @@ export async function runTerraform(
     ...process.env,
     ...dataEnvironment(folder),
     ...environment,
+    [OPERATION_VARIABLE]: operationId(),
   };
   // with this option in the environment, any init could overwrite a state
   const isForced = args[0] === "init" && `${env.TF_CLI_ARGS} ${env.TF_CLI_ARGS_init}`.includes("-force-copy");

@@ -6,12 +6,14 @@ import { forgetSessions, mastersOf } from "../../../client/cluster/launcher";
 import type { Ask } from "../../../client/cluster/launcher/masters";
 import { LauncherError, Session } from "../../../client/cluster/launcher/session";
 import { overSessions } from "../../../client/cluster/launcher/sessions";
-import { type Intent, operating, operationVariables } from "../../../client/cluster/operations";
+import { type Intent, operating } from "../../../client/cluster/operations";
 import { declaredReplicas, isStopped } from "../../../client/cluster/replicas";
 import { becomesHealthy } from "../../../client/cluster/service-control";
 import { chooseBackup, repositoriesOf } from "../../../client/cluster/volumes/backups";
 import { startLockSession, switchData } from "../../../client/cluster/volumes/volume-data";
 import { print, progress, warn } from "../../../client/terminal/print";
+import { terraformToStart } from "../../../client/terraform/provide-terraform";
+import { runTerraform, type TerraformRun } from "../../../client/terraform/run-terraform";
 import { PERSON_VARIABLE } from "../../../lib/contracts/release-format";
 import { OPERATION_VARIABLE } from "../../../lib/contracts/requests/operations";
 import { offersLock } from "../../../machines/runtime/model/paths";
@@ -33,6 +35,7 @@ jest.mock("../../../client/cluster/volumes/uploads");
 jest.mock("../../../client/cluster/volumes/volume-data");
 jest.mock("../../../client/terminal/interrupt");
 jest.mock("../../../client/terminal/print");
+jest.mock("../../../client/terraform/provide-terraform");
 jest.mock("node:timers/promises", () => ({
   setTimeout: async (ms: number, _: unknown, options?: { signal?: AbortSignal }) => {
     await hosts.m1.clock.sleep(ms / 1000);
@@ -287,15 +290,34 @@ describe("a lease", () => {
     expect(await until(attempt(RESTART))).toBe("done");
   });
 
-  it("does not hold up its own nested operations, or its own run of Terraform", async () => {
+  it("does not hold up its own nested operations, or its own requests", async () => {
     const move: Intent = { kind: "move", volumes: ["data"] };
     const work = async () => {
-      Object.assign(process.env, operationVariables());
       await masters().all("begin-provisioner", { name: "db", by });
       return attempt(move);
     };
 
     expect(await until(operating(cluster, move, work))).toBe("done");
+  });
+
+  it("does not hold up the provisioners of its own run of Terraform", async () => {
+    jest.mocked(terraformToStart).mockReturnValue("printenv");
+    const [begun, end] = [Promise.withResolvers<TerraformRun>(), Promise.withResolvers<undefined>()];
+    const ended = operating(cluster, { kind: "move", volumes: ["data"] }, () => {
+      begun.resolve(
+        runTerraform([OPERATION_VARIABLE], { folder: ".", signal: new AbortController().signal }),
+      );
+      return end.promise;
+    });
+    await pass(1);
+
+    process.env[OPERATION_VARIABLE] = (await begun.promise).output.join();
+
+    await expect(until(masters().all("begin-provisioner", { name: "db", by }))).resolves.toMatchObject({
+      missed: [],
+    });
+    end.resolve(undefined);
+    await until(ended);
   });
 
   it("is waited for by a backup, until Ctrl-C", async () => {

@@ -6,7 +6,7 @@ import { aws, placeOptions, roleNote } from "../../../client/cluster/aws-cli";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { hostOf, nodeNames } from "../../../client/cluster/nodes";
-import { operating, operationVariables } from "../../../client/cluster/operations";
+import { operating } from "../../../client/cluster/operations";
 import { isHealthy, isStopped } from "../../../client/cluster/replicas";
 import { becomesHealthy } from "../../../client/cluster/service-control";
 import { machineLogin } from "../../../client/cluster/ssh/login";
@@ -163,7 +163,7 @@ async function carryOut(steps: Steps, { cluster, change, groups, planned }: Prep
 
   progress("step 3 of 4: sending the passwords");
   // otherwise guard-masters refuses them
-  Object.assign(process.env, { CDKTF_MESOS_NEW_PASSWORDS: "true" }, operationVariables());
+  process.env.CDKTF_MESOS_NEW_PASSWORDS = "true";
   await steps.apply(planned);
   for (const group of groups) replaceAgents(group, steps.home.template);
 

@@ -1,7 +1,6 @@
 /** The steps that move volumes to other agents. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
-import { operationVariables } from "../../../client/cluster/operations";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
 import {
@@ -147,7 +146,6 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
   const states = await askVolumes(cluster, volumes);
   await holdReboots(cluster, progress);
   await holdingVolumes(cluster, volumes, { kind: "move", signal: steps.signal }, async () => {
-    Object.assign(process.env, operationVariables());
     try {
       await stopUsers(cluster, services, volumes);
       for (const copy of copies) await copy.copy();

@@ -1,6 +1,5 @@
 /** Restores a disk on AWS from an EBS snapshot. */
 import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
-import { operationVariables } from "../../../client/cluster/operations";
 import { allowingLoss, volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
@@ -30,7 +29,7 @@ export async function restoreDisk(
   const stack = StackRunner.open(project.folder, volume.stack ?? project.stack);
   await holdingVolume(cluster, volume, { kind: "restore" }, (held) =>
     withLateStop(cluster, services, [held], async (stop) => {
-      const runner = stack.withEnvironment({ ...allowingLoss([volume], snapshot), ...operationVariables() });
+      const runner = stack.withEnvironment(allowingLoss([volume], snapshot));
       const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
       await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
     }),

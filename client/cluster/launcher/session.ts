@@ -14,7 +14,7 @@ import type {
   LogTopic,
   RequestMessage,
 } from "../../../lib/contracts/requests/messages";
-import { OPERATION_VARIABLE } from "../../../lib/contracts/requests/operations";
+import { operationId } from "../../system/current-operation";
 
 /** Why a request has no answer. */
 export type ConnectionFault =
@@ -160,7 +160,7 @@ export class Session {
       request: wireName,
       params,
       silenceSec,
-      operation: process.env[OPERATION_VARIABLE],
+      operation: operationId(),
     });
     const cancel = (): void => send({ id, cancel: true });
     if (signal?.aborted) cancel();
