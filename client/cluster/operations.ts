@@ -30,7 +30,9 @@ export async function operating<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const { id, person } = currentOperation.getStore() ?? newSignature();
-  const [operation, masters, end] = [{ ...intent, id, person }, mastersOf(cluster), new AbortController()];
+  const [operation, end] = [{ ...intent, id, person }, new AbortController()];
+  // After Ctrl-C, the work cleans up under its lease.
+  const masters = mastersOf(cluster, { isDetached: true });
   // The logins overlap, so masters that are down cost only one timeout.
   const pings = masters.hosts.length > 1 ? await masters.each("ping", {}) : [];
   const leases = masters.hosts.map((host) => new Lease(masters, host, operation, end.signal));

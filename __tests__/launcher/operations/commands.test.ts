@@ -4,6 +4,7 @@ import { change } from "../../../cli/commands/scale";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { forgetSessions, mastersOf } from "../../../client/cluster/launcher";
 import type { Ask } from "../../../client/cluster/launcher/masters";
+import { overSsh } from "../../../client/cluster/launcher/over-ssh";
 import { LauncherError, Session } from "../../../client/cluster/launcher/session";
 import { overSessions } from "../../../client/cluster/launcher/sessions";
 import { type Intent, operating } from "../../../client/cluster/operations";
@@ -22,6 +23,7 @@ import { channelTo } from "../support/in-process";
 import { definitionOf } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
+jest.mock("../../../client/cluster/launcher/over-ssh");
 jest.mock("../../../client/cluster/launcher/sessions");
 jest.mock("../../../client/cluster/service-control");
 jest.mock("../../../client/cluster/ssh/stream", () => ({
@@ -266,6 +268,25 @@ describe("a lease", () => {
       down = new Set(cluster.masters.filter((host) => host !== reached));
       expect(await until(attempt(RESTART))).toContain("a restart of web by alice is running");
     }
+    await end();
+  });
+
+  it("outlasts Ctrl-C, until its command has cleaned up", async () => {
+    const inTerminal: Session[] = [];
+    jest.mocked(overSessions).mockImplementation(() => {
+      const isDetached = jest.mocked(overSsh).mock.lastCall?.[1]?.isDetached;
+      return (...request) => {
+        const response = ask(...request);
+        if (!isDetached) inTerminal.push(...sessions.slice(-1));
+        return response;
+      };
+    });
+    const end = await hold(RESTART);
+
+    for (const session of inTerminal) session.close();
+    await pass(1);
+
+    expect(await until(attempt(RESTART))).toContain("is running");
     await end();
   });
 

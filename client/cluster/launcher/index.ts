@@ -10,13 +10,18 @@ import { overSessions } from "./sessions";
 
 const known = new Map<string, Masters>();
 
-/** All callers share one session with each master, also if each has read the cluster's output by itself. */
-export function mastersOf(cluster: DeployedCluster): Masters {
-  const key = JSON.stringify({ ...cluster, volumes: undefined }, (_name, value: unknown) =>
+/**
+ * All callers share one session with each master, also if each has read the cluster's output by itself.
+ *
+ * @param options `isDetached` selects other sessions, which survive Ctrl-C
+ */
+export function mastersOf(cluster: DeployedCluster, { isDetached = false } = {}): Masters {
+  const key = JSON.stringify({ ...cluster, volumes: undefined, isDetached }, (_name, value: unknown) =>
     value instanceof Map ? [...value] : value,
   );
   const masters =
-    known.get(key) ?? new Masters(cluster.masters, withOldLaunchers(cluster, overSessions(overSsh(cluster))));
+    known.get(key) ??
+    new Masters(cluster.masters, withOldLaunchers(cluster, overSessions(overSsh(cluster, { isDetached }))));
   known.set(key, masters);
   return masters;
 }
