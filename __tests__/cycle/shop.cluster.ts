@@ -238,9 +238,11 @@ describe("the shop of a rehearsal", () => {
     const restore = await sockShopWith(restic, "restore", "orders-db", "latest", "--auto-approve");
 
     expect(backup).toMatchObject({ code: 0, stdout: expect.stringMatching(/^orders-db: backup \w{8}\n$/) });
-    expect(restore).toMatchObject({
+    expect(restore).toMatchObject({ code: 0 });
+    const advice = /volumes --delete orders-db\.before-.*/.exec(restore.stdout)?.[0] ?? "";
+    expect(await sockShop(...advice.split(" "), "--auto-approve")).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/ rm -r \S+\/data\.before-\d+\n/),
+      stdout: expect.stringContaining("deleted orders-db.before-"),
     });
     await regular.expectOrders(1);
     await late.expectOrders(0);

@@ -114,7 +114,10 @@ describeTerraform("a folder that moves to the stack of its task", () => {
 
   it("moves to another host from there", async () => {
     await declareInShop("deleteOnRemoval: true");
-    await run("npx cdktf-mesos move-volume --auto-approve");
+    const output = await run("npx cdktf-mesos move-volume --auto-approve");
+    const advice = /npx \S+ volumes --delete \S+/.exec(output)?.[0];
+
+    expect(await run(`${advice} --auto-approve`)).toMatch(/deleted data\.moved-\S+ on nas/);
     expect(await read("master-1")).toContain("my rows");
   });
 

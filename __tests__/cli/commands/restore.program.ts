@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { program } from "commander";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { command, restore } from "../../../cli/commands/restore";
 import { print, progress, warn } from "../../../client/terminal/print";
@@ -120,6 +121,19 @@ it("restores the backup of an earlier release without a question, if a repositor
   store("old");
   await run({ from: box.path("repository") });
   expect([rows(), box.read(IDENTITY)]).toEqual(["old", expect.stringMatching(/ untagged\n$/)]);
+});
+
+it("advises commands for the environment that it has worked on", async () => {
+  store("old");
+  program.setOptionValue("stack", "staging");
+
+  await run({ from: box.path("repository") }).finally(() => program.setOptionValue("stack", undefined));
+
+  const time = /data\.before-(\d+)/.exec(fs.readdirSync(box.path("home/db")).join())?.[1];
+  expect(output().match(/npx .*/g)).toEqual([
+    `npx cdktf-mesos volumes --delete db.before-${time} --stack staging`,
+    "npx cdktf-mesos restore db --undo --stack staging",
+  ]);
 });
 
 it("warns of a mounted folder that the backup lacks", async () => {

@@ -1,9 +1,10 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
+import { commandAdvice } from "../../../client/cluster/command-advice";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { feed, outputOf, startScript, type Stream } from "../../../client/cluster/ssh/stream";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
-import { COMMAND, progress } from "../../../client/terminal/print";
+import { progress } from "../../../client/terminal/print";
 
 const SCRIPT = path.join(__dirname, "bin/move-folder");
 const PROGRESS_MS = 10_000;
@@ -71,8 +72,9 @@ export class FolderCopy {
 
   /** Lines on how to delete the old data, once the move has finished. */
   public deleteAdvice(): string {
-    const { name, agent, host } = this.volume;
-    return `the old data of ${name} is kept on ${agent}; to delete it, run:\n  npx ${COMMAND} ssh ${host} -- sudo rm -r ${this.retired}`;
+    const { name, agent } = this.volume;
+    const advice = commandAdvice("volumes", "--delete", path.basename(this.retired));
+    return `the old data of ${name} is kept on ${agent}; to delete it, run:\n  ${advice}`;
   }
 
   /** The path to which `move-folder` renames the old folder. */

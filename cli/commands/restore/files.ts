@@ -1,4 +1,5 @@
 /** Lists and restores backups in restic, and undoes that. */
+import { commandAdvice } from "../../../client/cluster/command-advice";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { declaredReplicas, isStopped } from "../../../client/cluster/replicas";
 import { isBlank } from "../../../client/cluster/ssh/run";
@@ -142,7 +143,7 @@ async function putInPlace(
   volume: HeldVolume,
   backup: FoundBackup,
 ): Promise<void> {
-  const undo = `npx ${COMMAND} restore ${volume.name} --undo`;
+  const undo = commandAdvice("restore", volume.name, "--undo");
   let outcome = `the data of ${volume.name} is unchanged`;
   try {
     await unpackBackup(cluster, volume, backup);
@@ -206,7 +207,7 @@ export async function undoRestore(
     progress(`the undo gives ${volume.name} the data that it had until ${describeTime(old.time)}`);
     for (const { name, time } of oldDataIn(listing).filter(({ name }) => name !== old.name))
       progress(
-        `  for its other data, kept since ${describeTime(time)}, run instead: npx ${COMMAND} restore ${volume.name} ${name} --undo`,
+        `  for its other data, kept since ${describeTime(time)}, run instead: ${commandAdvice("restore", volume.name, name, "--undo")}`,
       );
     await confirmChange(target, "that data", options);
   }

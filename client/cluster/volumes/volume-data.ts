@@ -1,7 +1,8 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
-import { COMMAND, print, warn } from "../../terminal/print";
+import { print, warn } from "../../terminal/print";
+import { commandAdvice } from "../command-advice";
 import type { DeployedCluster } from "../deployed-cluster";
 import {
   feed,
@@ -122,8 +123,8 @@ function reportOld(volume: DeployedVolume, old: string): boolean {
   if (old === "") return false;
   const until =
     volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";
-  print(
-    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx ${COMMAND} ssh ${volume.host} -- sudo rm -r ${old}`,
-  );
+  // The command `volumes` lists `VOLUME/data.before-…` as `VOLUME.before-…`.
+  const advice = commandAdvice("volumes", "--delete", `${volume.name}${path.extname(old)}`);
+  print(`the old data of ${volume.name} is kept${until}; to delete it, run:\n  ${advice}`);
   return true;
 }
