@@ -17,6 +17,9 @@ export function formerServices(record: StoredRecord, all: readonly StoredRecord[
   const memory = record.address.replace(/ComposeData_\w+$/, "DataMemory_");
   return [
     ...all.flatMap(({ address, trigger }) => (address.startsWith(memory) ? recordedServices(trigger) : [])),
-    ...recordedServices(record.input, "removed"),
+    ...removedServices(record.input),
   ];
 }
+
+/** Before format 7, the record itself listed the removed services. */
+export const removedServices = (input: unknown): ServiceData[] => recordedServices(input, "removed");

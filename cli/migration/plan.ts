@@ -17,6 +17,7 @@ import {
 import type { OldCluster, OldStack, StoredTask } from "./facts";
 import { taskEntry } from "./journal";
 import { missingAccess, missingLinks } from "./links";
+import { removedServices } from "./old-records";
 import { type DeclaredTask, declaredTasks } from "./program";
 import { type SavedData, savedData } from "./saved-data";
 import { instancesIn, valueIn } from "./state";
@@ -174,7 +175,7 @@ function movedData(
   } catch (error) {
     refusals.push((error as Error).message);
   }
-  const removed = inputs.flatMap((input) => recordedServices(input, "removed"));
+  const removed = inputs.flatMap(removedServices);
   const losses = dataLosses(before, after, removed).filter(({ from }) => from !== undefined);
   return losses.length === 0 ? refusals : [...refusals, lossText(losses)];
 }

@@ -98,8 +98,8 @@ export interface MountMove {
 /** Key of the list of services in the input of the record. */
 export const RECORD_KEY = "compose_data";
 
-/** A list in the input of a resource; empty for any other resource. Only records of earlier formats have `removed`. */
-export function recordedServices(input: unknown, list: "services" | "removed" = "services"): ServiceData[] {
+/** A list of services in the input of a record; empty for any other resource. */
+export function recordedServices(input: unknown, list = "services"): ServiceData[] {
   const text = (input as Record<string, unknown> | null | undefined)?.[RECORD_KEY];
   return (typeof text === "string" && parsed<Partial<Record<string, ServiceData[]>>>(text)?.[list]) || [];
 }

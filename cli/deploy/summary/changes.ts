@@ -160,7 +160,7 @@ export function specIn(json: string | undefined, triggers: Texts): TaskSpec | un
 }
 
 /**
- * The specs in the triggers of a resource, before and after the deploy. They hide some texts. A state of an earlier format has none.
+ * The specs in the triggers of a resource, before and after the deploy. They hide some texts.
  * `lib/contracts/spec-record.ts` describes how they are recorded.
  */
 export function recordedSpecs(change: Change | undefined): readonly [before?: TaskSpec, after?: TaskSpec] {

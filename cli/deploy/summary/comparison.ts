@@ -85,10 +85,9 @@ function isInState({ resource, old, spec }: Task, declared: TaskVersion): boolea
 }
 
 function withRecorded({ old, resource, version = resource }: Job, { sensitive }: Tasks): Comparison {
-  if (old === undefined) return { differs: "maybe", reasons: ["the deployed version is not known"] };
   const [[before], [, after]] = [recordedSpecs(old), recordedSpecs(version)];
-  if (before === undefined || after === undefined)
-    return { differs: "yes", reasons: ["an earlier release has deployed it"] };
+  if (old === undefined || before === undefined || after === undefined)
+    return { differs: "maybe", reasons: ["the deployed version is not known"] };
   if (old.isTainted) return { differs: "maybe", reasons: ["its last deploy did not finish"] };
   const { replicas } = before;
   const comparison = compare(versionOf(before), versionOf(after), { sensitive, knowsOld: true });
