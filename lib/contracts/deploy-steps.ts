@@ -13,11 +13,9 @@ export interface DeployStepInputs {
     readonly project?: string;
     /** That of the record at the end of the last deploy, if it is known. */
     readonly deployedHash?: string;
-    /** Whether its resource is being created, so this is no destroy. */
-    readonly isCreation?: boolean;
+    /** Only where a resource is created, so this is no destroy. The masters then get the stack's new manifest. */
+    readonly owner?: Owner;
   };
-  /** Gives the masters the record of data. */
-  "store-manifest": OnMasters & OfRecord & { readonly owner: Owner };
   /** Records a complete deploy. It never fails. */
   "record-release": OnMasters & OfRelease;
   /** Fails if no agent has the present format. */

@@ -1,7 +1,5 @@
 /** The guard on data, with the manifests of a real launcher. */
 import { type AskAll, judgeData, nextManifest, withManifests } from "../../../client/cluster/data-guard";
-import { LauncherError } from "../../../client/cluster/launcher/session";
-import { storeManifest } from "../../../client/cluster/steps/deploy/manifest";
 import type { ServiceData } from "../../../lib/contracts/data-losses";
 import { handOverFile } from "../../../machines/launcher/hand-over/files";
 import { definitionOf } from "../../launcher/support/mesos-state";
@@ -114,12 +112,4 @@ it("the state decides alone if no master answers", async () => {
   const records = { before: [DB], after: [entry("db", "new")], earlier: [] };
 
   expect(judgeData(await withManifests(records, SHOP, async () => [])).losses).toHaveLength(1);
-});
-
-it("an environment deploys while production's launcher is too old for manifests", async () => {
-  const launchers = {
-    all: () => Promise.reject(new LauncherError("master", "bad-request", "unknown request")),
-  };
-
-  await expect(storeManifest(launchers as never, { owner: SHOP } as never)).resolves.toBeUndefined();
 });

@@ -18,7 +18,7 @@ import type { Provision } from "./deployed-stack";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Scripts that change neither tasks nor data. */
-const CHECKS = ["check-agents", "check-manifest", "store-manifest", "record-release", "try-builds"];
+const CHECKS = ["check-agents", "check-manifest", "record-release", "try-builds"];
 
 const CHECK_STEPS =
   /^(?:check-(?:downloads|host-keys|private-key)|claim-masters|lock-artifacts|require-lock|install-node-js|compare-passwords|\w+-secret|[\w-]+-majority)$/;

@@ -11,7 +11,6 @@ import { checkBackup } from "./check-backup";
 import { withLaunchers } from "./connection";
 import { type Launchers, Reported } from "./launchers";
 import { installationOf } from "./local-upload";
-import { storeManifest } from "./manifest";
 import { requireNewerCommit, signatureOf } from "./release";
 import { endUpdate, installJob, runJob, installService } from "./tasks";
 import type { Uploads } from "./update";
@@ -31,7 +30,6 @@ export const WITH_LAUNCHERS: {
     launchers.report({ text: refusal, failure: { hasOldAgents: true } });
     throw new Reported();
   },
-  "store-manifest": storeManifest,
   "declare-aliases": (launchers, { aliases }) => launchers.all("declare-aliases", { aliases }),
   async "drop-former-links"(launchers, { owner }) {
     await launchers.all("end-outgoing", { owner });

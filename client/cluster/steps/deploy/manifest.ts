@@ -14,6 +14,7 @@ import {
 import type { DeployStepInputs, OfRecord } from "../../../../lib/contracts/deploy-steps";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { asWord } from "../../../../lib/contracts/manifest-format";
+import type { Owner } from "../../../../lib/contracts/requests/deploys";
 import {
   type AskAll,
   type DataRecords,
@@ -36,12 +37,16 @@ type Check = DeployStepInputs["check-manifest"];
 
 /** Our commands have checked their plan, so only the step before the tasks looks again: the masters may not have answered them. */
 export async function checkManifest(input: Check): Promise<void> {
-  const { access, root, isCreation } = input;
+  const { access, root, owner } = input;
+  const isCreation = owner !== undefined;
   if (!isCreation && runKind() !== "plain") return;
   if (access === undefined || root === undefined)
     return void (await oncePerRun(`data-${input.record?.name}`, () => check(input).then(() => true)));
-  let checked: Promise<void> | undefined;
-  const work = ({ launchers }: Connection) => (checked = check(input, launchers.results));
+  let checked: ReturnType<typeof check> | undefined;
+  const work = async ({ launchers }: Connection) => {
+    const stored = await (checked = check(input, launchers.results));
+    if (owner && stored) await storeManifest(launchers, owner, stored, input.only);
+  };
   try {
     await withLaunchers({ access, root }, work, { isPassive: !isCreation, failsIfRefused: true }).catch(
       (error: unknown) => {
@@ -56,39 +61,42 @@ export async function checkManifest(input: Check): Promise<void> {
   }
 }
 
+/** @returns the records of the state, if the program changes them */
 async function check(
-  { stack, project, sources, record, deployedHash, only, isCreation }: Check,
+  { stack, project, sources, record, deployedHash, only, owner }: Check,
   ask: AskAll = async () => [],
-): Promise<void> {
+): Promise<DataRecords | undefined> {
   const warn = (text: string): void => report({ text: `WARNING: ${text}` });
   if (sources !== undefined) (await requireNewerCommit(ask, { stack, sources })).forEach(warn);
-  if (record === undefined || record.hash === deployedHash) return;
+  if (record === undefined || record.hash === deployedHash) return undefined;
   const [stored, isChecked] = [await storedRecords(record), runKind() === "command"];
   const recorded = new Set(stored.before.map(({ task }) => task));
   const isDeployed = (task: string) => (only?.includes(task) ?? true) && !(isChecked && recorded.has(task));
-  if (!stored.after.some(({ task }) => isDeployed(task))) return;
+  if (!stored.after.some(({ task }) => isDeployed(task))) return stored;
   const records = await withManifests(stored, { stack: asWord(stack), project }, ask, isDeployed);
   const { losses, versions } = judgeData(records, isDeployed);
   // `move-data` applies a plan with these losses once it has copied the data.
   const left = losses.filter((loss) => !isChecked || !(isMovable(loss) || getsOtherVolume(loss)));
   const warnings = requireKeptData(left, versions);
-  if (isChecked || !isCreation) return;
+  if (isChecked || owner === undefined) return stored;
   const moves = mountMoves(records.before, records.after).map(
     (move) => `${nameOf(move.is)} ${moveText(move)}`,
   );
   [...warnings, ...moves].forEach(warn);
+  return stored;
 }
 
-export async function storeManifest(
+async function storeManifest(
   launchers: Launchers,
-  { owner, record, only }: DeployStepInputs["store-manifest"],
+  owner: Owner,
+  { earlier, before, after }: DataRecords,
+  only: Check["only"],
 ): Promise<void> {
   // An environment uses production's launcher, which may be too old for manifests. The state then decides alone.
   const answers = await launchers
     .all("manifests", {})
     .catch((error: LauncherError) => (error.code === "bad-request" ? undefined : Promise.reject(error)));
   if (answers === undefined) return;
-  const { earlier, before, after } = await storedRecords(record);
   const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
   await launchers.all("store-manifest", { manifest: nextManifest(answers.flat(), owner, entries) });
 }

@@ -52,8 +52,7 @@ export class DataRecord extends TerraformData {
       },
       dependsOn: launcher.files.upload(),
       provisioners: [
-        localStep(this, "check-manifest", { ...onMasters(launcher), ...this.ofSteps, isCreation: true }),
-        localStep(this, "store-manifest", { ...onMasters(launcher), record, owner: launcher.owner }),
+        localStep(this, "check-manifest", { ...onMasters(launcher), ...this.ofSteps, owner: launcher.owner }),
       ],
     });
     withMetadata(manifest, () => ({ isGuard: true, keepsManifest: true }));
