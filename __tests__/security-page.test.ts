@@ -1,8 +1,8 @@
 /** Statements of SECURITY.md that depend on files which may change without it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { nftablesRules } from "../lib/mesos/cluster/hosts/host-firewall";
-import { nodeFiles } from "../lib/mesos/node/node-files";
+import { nftablesRules } from "../lib/cluster/hosts/host-firewall";
+import { nodeFiles } from "../lib/machine/setup/machine-files";
 
 const PAGE = readFileSync(join(__dirname, "../SECURITY.md"), "utf8").split("\n");
 const OWN_HOSTS = PAGE.find((line) => line.startsWith("- **On your own hosts, anyone can connect")) ?? "";

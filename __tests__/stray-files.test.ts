@@ -4,7 +4,7 @@ import { App, TerraformStack } from "cdktf";
 
 import { rootfsFiles } from "../lib/machine/rootfs";
 import { scriptDirectory } from "../lib/machine/script-directory";
-import { listSource } from "../lib/mesos/workloads/task-properties/file-source";
+import { listSource } from "../lib/task/properties/file-source";
 import { isStray, STRAY_NAMES } from "../lib/contracts/stray-files";
 import { hashSources } from "../cli/new-project/package-cache";
 import { variableFiles } from "../client/terraform/variables";

@@ -1,14 +1,14 @@
 // @ts-check
-// Builds each program of machines into one file: `node machines/bundle.js LIB/mesos/launcher` writes the launcher there, and the others
-// to LIB/machine/bundles. It also builds the steps of provisioners. JavaScript, because every program that synthesizes a cluster from a clone loads it.
+// `node machines/bundle.js FOLDER` builds each program of machines, and the provisioners, into one file there.
+// JavaScript, because every program that synthesizes a cluster from a clone loads it.
 const { spawnSync } = require("node:child_process");
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const { tmpdir } = require("node:os");
-const { dirname, join, resolve } = require("node:path");
+const { dirname, join, relative, resolve } = require("node:path");
 
 const REPOSITORY = join(__dirname, "..");
-const SCRIPTS = "lib/mesos/launcher";
+const SCRIPTS = "machines/scripts/launcher";
 /** The entry points of the programs beside the launcher, by their names. */
 const PROGRAMS = {
   agent: "machines/agent/main.ts",
@@ -17,11 +17,17 @@ const PROGRAMS = {
   start: "machines/agent/start/main.ts",
   registry: "machines/agent/registry/main.ts",
 };
-const SOURCES = ["machines", SCRIPTS, "lib/contracts", "tsconfig.json"];
+const SOURCES = [
+  ...["agent", "bundle.js", "launcher", "protocol", "runtime"].map((name) => `machines/${name}`),
+  SCRIPTS,
+  "lib/contracts",
+  "tsconfig.json",
+];
 const STEP_SOURCES = [
   ...["cluster", "ssh-keys", "system", "terminal"].map((folder) => `client/${folder}`),
   "client/terraform/interrupted-terraform.ts",
   "lib/contracts",
+  "machines/protocol",
   "cli/migration/old-records.ts",
   "cli/migration/old-removals.ts",
 ];
@@ -31,17 +37,17 @@ const STEP_SCRIPTS = {
   "keep-state": ["client/cluster/bin/keep-state"],
   "update-node-js": [
     ...["node", "apt", "artifacts", "download"].map(
-      (name) => `lib/machine/rootfs/common/opt/cdktf-mesos/lib/${name}.sh`,
+      (name) => `machines/rootfs/common/opt/cdktf-mesos/lib/${name}.sh`,
     ),
     "client/cluster/bin/update-node-js",
   ],
   "inspect-artifacts": [
-    "lib/machine/rootfs/common/opt/cdktf-mesos/lib/identity.sh",
+    "machines/rootfs/common/opt/cdktf-mesos/lib/identity.sh",
     "client/cluster/bin/inspect-artifacts",
   ],
   "correct-host": [
     "cli/migration/bin/prepare-removal",
-    "lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
+    "machines/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
     "cli/migration/bin/spare-docker",
   ],
 };
@@ -53,7 +59,7 @@ const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node26" };
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
- * A folder like `lib` with only the bundles and the launcher's scripts. It is built once for each state of the sources.
+ * A folder with the bundles and the launcher's scripts. It is built once for each state of the sources.
  *
  * @returns {string}
  */
@@ -65,10 +71,8 @@ function builtFolder() {
   removeOld(cache);
   const draft = fs.mkdtempSync(`${folder}-`);
   try {
-    const launcher = join(draft, "mesos/launcher");
-    fs.cpSync(join(REPOSITORY, SCRIPTS), launcher, { recursive: true });
     // In a process of its own, because esbuild leaves a thread and a child behind.
-    const { status, stderr } = spawnSync(process.execPath, [__filename, launcher], { encoding: "utf8" });
+    const { status, stderr } = spawnSync(process.execPath, [__filename, draft], { encoding: "utf8" });
     if (status !== 0) throw new Error(`the launcher cannot be built: ${stderr.trim()}`);
     // A file that was saved meanwhile must not be cached under the earlier hash.
     if (sourcesHash() === hash) fs.renameSync(draft, folder);
@@ -160,9 +164,11 @@ module.exports = { builtFolder };
 
 if (require.main === module) {
   try {
-    const folder = resolve(process.argv[2] ?? SCRIPTS);
-    bundle({ launcher: "machines/launcher/main.ts" }, folder, false);
-    bundle(PROGRAMS, join(folder, "../../machine/bundles"), true);
+    const folder = resolve(process.argv[2] ?? "machines/bundles");
+    for (const file of filesOf(SCRIPTS))
+      fs.cpSync(join(REPOSITORY, file), join(folder, "launcher", relative(SCRIPTS, file)));
+    bundle({ launcher: "machines/launcher/main.ts" }, join(folder, "launcher"), false);
+    bundle(PROGRAMS, join(folder, "programs"), true);
     // Apart, because routers get all of that folder.
     bundle(
       {
@@ -171,13 +177,13 @@ if (require.main === module) {
         "stored-data": "machines/agent/stored-data/main.ts",
         "request-log": "machines/agent/request-log/main.ts",
       },
-      join(folder, "../../machine/upload-bundle"),
+      join(folder, "sessions"),
       true,
       IN_SESSIONS,
     );
-    bundle({ backup: "machines/agent/backups/main.ts" }, join(folder, "../../machine/backup-bundle"), true);
-    const local = join(folder, "../ssh/step-bundle");
-    bundle({ main: "client/cluster/steps/main.ts" }, join(local, "steps"), false, STEPS);
+    bundle({ backup: "machines/agent/backups/main.ts" }, join(folder, "backup"), true);
+    const local = join(folder, "provisioners");
+    bundle({ main: "client/cluster/provisioners/main.ts" }, join(local, "steps"), false, STEPS);
     // The project around the stack's folder may declare its files to be ES modules.
     fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');
     fs.mkdirSync(join(local, "bin"), { recursive: true });

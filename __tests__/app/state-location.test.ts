@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { App, TerraformStack } from "cdktf";
 import { HostCluster, MesosCluster } from "../../lib";
 import { StateLocation } from "../../lib/app/state/state-location";
-import { ImportedCluster } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { ImportedCluster } from "../../lib/cluster/imported/imported-cluster";
 import { appStacks } from "../support/app";
 import { configurationOf } from "../support/template";
 

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { Testing } from "cdktf";
 import { ComposeApplication } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { Launcher } from "../../lib/deployment/launcher";
 import { testCluster, testStack } from "../support/stacks";
 
 const FOLDER = join(__dirname, "cases");

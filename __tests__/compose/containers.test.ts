@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { containerSpec } from "../../lib/mesos/workloads/task-properties/container-spec";
+import { containerSpec } from "../../lib/task/properties/container-spec";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { HealthCheck } from "../../lib";
 import { taskInfo } from "../support/task-info";

@@ -3,7 +3,7 @@ import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Construct, RootConstruct } from "constructs";
-import { ImageCatalog } from "../../lib/mesos/workloads/images/lookup/image-catalog";
+import { ImageCatalog } from "../../lib/task/images/lookup/image-catalog";
 import { RegistryServer } from "../rootfs/registry-server";
 import { writeProject } from "./projects";
 

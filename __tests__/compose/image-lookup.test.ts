@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { RootConstruct } from "constructs";
-import { ImageCatalog, RECORD_FILE } from "../../lib/mesos/workloads/images/lookup/image-catalog";
+import { ImageCatalog, RECORD_FILE } from "../../lib/task/images/lookup/image-catalog";
 import { fullName, parseImageName } from "../../lib/contracts/image-name";
 import { askRegistry } from "../../lib/contracts/lookup/registry";
 import type { Answer, Request } from "../../lib/contracts/lookup/requests";

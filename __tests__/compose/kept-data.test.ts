@@ -2,9 +2,9 @@ import { DefaultTokenResolver, StringConcat, TerraformHclModule, Testing, Tokeni
 import { type ComposeApplicationProps, ComposeMount, UpdateStrategy } from "../../lib";
 import { variablesIn, readApplication } from "../../lib/compose/application-files";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
-import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
+import { DataRecord } from "../../lib/workloads/image-volumes/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { Launcher } from "../../lib/deployment/launcher";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { allResourcesOf, type Template } from "../../client/stacks/template";
 import type { ReplicaStatus } from "../../client/cluster/replicas";

@@ -1,4 +1,4 @@
-import { ImageCatalog } from "../../lib/mesos/workloads/images/lookup/image-catalog";
+import { ImageCatalog } from "../../lib/task/images/lookup/image-catalog";
 import {
   configurationOf,
   type ImageConfiguration,

@@ -3,8 +3,8 @@ import { inputsIn } from "../support/step-inputs";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import type { CompleteTask, TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { Launcher } from "../../lib/deployment/launcher";
+import type { CompleteTask, TaskSettings } from "../../lib/task/properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";
 

@@ -10,8 +10,8 @@ import {
 } from "../../lib";
 import { applicationPlan } from "../../lib/compose/application-plan";
 import { portList, portSummary } from "../../lib/compose/ports/summary";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { forwardings } from "../../lib/mesos/workloads/task-properties/published-port";
+import { Launcher } from "../../lib/deployment/launcher";
+import { forwardings } from "../../lib/task/properties/published-port";
 import { servingClusters } from "../../cli/deploy/progress/urls";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources } from "../support/template";

@@ -1,6 +1,6 @@
 /** Looks up the images in its arguments for the project in the first one. A lookup blocks its process, so the test's registry is in another. */
 import { RootConstruct } from "constructs";
-import { ImageCatalog } from "../../lib/mesos/workloads/images/lookup/image-catalog";
+import { ImageCatalog } from "../../lib/task/images/lookup/image-catalog";
 
 const [folder = "", ...names] = process.argv.slice(2);
 const catalog = new ImageCatalog(new RootConstruct(), folder, process.env);

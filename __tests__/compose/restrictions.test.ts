@@ -8,7 +8,7 @@ import {
   MesosCluster,
   Protection,
 } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { Launcher } from "../../lib/deployment/launcher";
 import { testStack } from "../support/stacks";
 import { declare, inspect, web } from "./application";
 import { withKnownImages } from "./known-images";

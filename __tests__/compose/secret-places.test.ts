@@ -15,8 +15,8 @@ import {
   TaskFile,
   TaskImage,
 } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
+import { Launcher } from "../../lib/deployment/launcher";
+import { VolumeUpload } from "../../lib/task/volumes/uploads/volume-upload";
 import { withKnownImages } from "./known-images";
 import { type Files, writeProject } from "./projects";
 

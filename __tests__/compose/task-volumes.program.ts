@@ -13,10 +13,10 @@ import {
   UpdateStrategy,
 } from "../../lib";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
-import type { OneOffRequest } from "../../lib/contracts/one-off-format";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
-import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
+import type { OneOffRequest } from "../../machines/protocol/one-off-format";
+import { Launcher } from "../../lib/deployment/launcher";
+import type { TaskSettings } from "../../lib/task/properties/task-rules";
+import { DataRecord } from "../../lib/workloads/image-volumes/data-record";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
 import { allResources } from "../support/template";

@@ -2,7 +2,7 @@ import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { accessOfNew } from "../../machines/agent/uploads/modes";
 import { type IVolume } from "../../lib";
-import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
+import { VolumeUpload } from "../../lib/task/volumes/uploads/volume-upload";
 import { declare, web } from "./application";
 import { writeProject } from "./projects";
 

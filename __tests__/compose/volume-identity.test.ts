@@ -9,8 +9,8 @@ import {
   moveText,
   type ServiceData,
 } from "../../lib/contracts/data-losses";
-import { refuseVersions, versionChanges } from "../../lib/contracts/database-versions";
-import { DataRecord } from "../../lib/mesos/workloads/image-volumes/data-record";
+import { refuseVersions, versionChanges } from "../../machines/protocol/database-versions";
+import { DataRecord } from "../../lib/workloads/image-volumes/data-record";
 import { declare } from "./application";
 
 type Props = Partial<ComposeApplicationProps>;

@@ -5,7 +5,7 @@ import {
   SEAL,
   type StoredBackup,
   tagsOfNext,
-} from "../../lib/contracts/backup-format";
+} from "../../machines/protocol/backup-format";
 
 const NOW = Date.parse("2027-01-05T00:00:00Z");
 const DAY = 86_400_000;

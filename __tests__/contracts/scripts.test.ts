@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { SEAL } from "../../lib/contracts/backup-format";
+import { SEAL } from "../../machines/protocol/backup-format";
 import { VOLUME_CLAIMS } from "../../lib/contracts/claims";
 import { TABLE_NAME } from "../../machines/agent/addresses/rules";
 import { ROLES_FOLDER } from "../../machines/agent/roles/renew-credentials";
@@ -8,13 +8,13 @@ import { NODE_JS_FOLDER, UNWALLED_FILE } from "../../lib/contracts/file-paths";
 import { FORMAT } from "../../lib/contracts/format";
 import { EXECUTE_ADDRESS, RECORD_SERVERS } from "../../lib/contracts/ports";
 import { HTPASSWD_LINE, STATE_PATH } from "../../lib/contracts/router";
-import { EXIT_CODES } from "../../lib/contracts/exit-codes";
-import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
+import { EXIT_CODES } from "../../machines/protocol/exit-codes";
+import { DEFAULT_CAPABILITIES } from "../../lib/task/properties/limit-checks";
 import { LOOK_MS, MOST_HELD, RELEASE_MS } from "../../simulation/rehearsal/router/holds";
 
-const ROUTER = "lib/mesos/access/routes/node/lib";
-const AGENT = "lib/machine/rootfs/agent/opt/cdktf-mesos";
-const UNITS = "lib/machine/rootfs/agent/etc/systemd/system";
+const ROUTER = "machines/scripts/router/lib";
+const AGENT = "machines/rootfs/agent/opt/cdktf-mesos";
+const UNITS = "machines/rootfs/agent/etc/systemd/system";
 
 const read = (file: string): string => readFileSync(join(__dirname, "../..", file), "utf8");
 
@@ -27,16 +27,13 @@ function find(file: string, pattern: RegExp): string {
 
 describe("a script that repeats a value of the TypeScript code", () => {
   it.each([
-    ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/node.sh", `NODE_FORMAT=${FORMAT}\n`],
+    ["machines/rootfs/common/opt/cdktf-mesos/lib/node.sh", `NODE_FORMAT=${FORMAT}\n`],
     [`${ROUTER}/../bin/set-up-router`, `ROUTER_FORMAT=${FORMAT}\n`],
-    ["lib/mesos/workloads/volumes/backups/bin/volume-data", `CUT_OFF=${EXIT_CODES.cutOff}\n`],
-    ["lib/mesos/workloads/volumes/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
-    ["lib/machine/rootfs/common/opt/cdktf-mesos/lib/artifacts.sh", `folder=${NODE_JS_FOLDER} `],
-    ["lib/machine/rootfs/host/opt/cdktf-mesos/bin/remove-node", `rm -r ${NODE_JS_FOLDER};`],
-    [
-      "lib/mesos/workloads/volumes/agent/bin/volumes",
-      VOLUME_CLAIMS.replace("/etc/cdktf-mesos", "CLAIMS=$NODE_ETC"),
-    ],
+    ["machines/scripts/backups/bin/volume-data", `CUT_OFF=${EXIT_CODES.cutOff}\n`],
+    ["machines/scripts/backups/bin/volume-data", `SEAL='${SEAL.trimEnd()}'\n`],
+    ["machines/rootfs/common/opt/cdktf-mesos/lib/artifacts.sh", `folder=${NODE_JS_FOLDER} `],
+    ["machines/rootfs/host/opt/cdktf-mesos/bin/remove-node", `rm -r ${NODE_JS_FOLDER};`],
+    ["machines/scripts/volumes/bin/volumes", VOLUME_CLAIMS.replace("/etc/cdktf-mesos", "CLAIMS=$NODE_ETC")],
     [`${AGENT}/bin/prepare-agent`, `UNWALLED=${UNWALLED_FILE}\n`],
     ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
@@ -61,7 +58,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
   });
 
   it("deletes the table of fixed addresses", () => {
-    const script = "lib/machine/rootfs/common/opt/cdktf-mesos/lib/forget.sh";
+    const script = "machines/rootfs/common/opt/cdktf-mesos/lib/forget.sh";
 
     expect(TABLE_NAME).toMatch(new RegExp(find(script, /\^table \\w\+ ([^/]+)/)));
   });

@@ -224,7 +224,7 @@ describe("the cycle of a deployment", () => {
   it("replaces no machine for changed user-data", async () => {
     const before = userData();
     appendFileSync(
-      join(project.project, "lib/machine/rootfs/common/opt/cdktf-mesos/bin/boot-node"),
+      join(project.project, "machines/rootfs/common/opt/cdktf-mesos/bin/boot-node"),
       ": changed\n",
     );
     const { code, output } = await deploy();

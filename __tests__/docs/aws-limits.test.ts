@@ -38,7 +38,7 @@ it("the README's program starts only types of the free plan, at the price that i
 });
 
 // https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ConnectionTrackingConfiguration.html
-it.each(["lib/mesos/workloads/task-properties/published-port.ts", "docs/reference/machines.md"])(
+it.each(["lib/task/properties/published-port.ts", "docs/reference/machines.md"])(
   "%s names the idle time of Nitro v6",
   (path) => expect(read(path)).toMatch(/350 seconds[^.]*Nitro v6|Nitro v6[^.]*350 seconds/),
 );

@@ -1,4 +1,4 @@
-import type { NodeRole } from "../../lib/mesos/node/node-files";
+import type { NodeRole } from "../../lib/machine/setup/machine-files";
 import type { Lab, LabMachine } from "../../simulation/lab";
 
 /** An instance as a stack declares it. */

@@ -1,5 +1,5 @@
-import { archiveParts } from "../../lib/mesos/cluster/aws/group-files";
-import { nodeArchive, type NodeRole } from "../../lib/mesos/node/node-files";
+import { archiveParts } from "../../lib/cluster/aws/group-files";
+import { nodeArchive, type NodeRole } from "../../lib/machine/setup/machine-files";
 
 /** Shell commands that install files on a machine that has booted, as `Join` does. The script's arguments after the first have them. */
 export const RECEIVE_FILES = `

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { NodeRole } from "../../lib/mesos/node/node-files";
-import { NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
+import type { NodeRole } from "../../lib/machine/setup/machine-files";
+import { NODE_SECRETS } from "../../lib/machine/setup/machine-secrets";
 
 /** Lines with the secrets for a node of a role, as Terraform derives them from a cluster secret. */
 export function secretLines(role: NodeRole, secret: string): string[] {

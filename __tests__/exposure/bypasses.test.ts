@@ -9,10 +9,10 @@ import {
   type TaskRoute,
 } from "../../lib";
 import type { Way } from "../../lib/contracts/exposure";
-import { bypassProblems } from "../../lib/mesos/workloads/exposure/exposure-checks";
-import { waysTo } from "../../lib/mesos/workloads/exposure/ways";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { titleOf } from "../../lib/mesos/workloads/task-properties/task-route";
+import { bypassProblems } from "../../lib/task/exposure/exposure-checks";
+import { waysTo } from "../../lib/task/exposure/ways";
+import { Launcher } from "../../lib/deployment/launcher";
+import { titleOf } from "../../lib/task/properties/task-route";
 import { orderedRoutes, parseServices } from "../../machines/runtime/router/routes";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";

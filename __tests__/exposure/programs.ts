@@ -16,8 +16,8 @@ import {
 import { NAMED_VARIABLE } from "../../lib/contracts/environment-format";
 import type { Way } from "../../lib/contracts/exposure";
 import type { Routing } from "../../lib/contracts/task-spec";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { Launcher } from "../../lib/deployment/launcher";
+import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { withKnownImages } from "../compose/known-images";
 import { type Files, writeProject } from "../compose/projects";
 import { testApp } from "../support/stacks";

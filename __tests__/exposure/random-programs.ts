@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { PathMatch, type TaskRoute } from "../../lib";
 import { type Requests, visitorsOf, type Way } from "../../lib/contracts/exposure";
 import { contains } from "../../lib/contracts/networks";
-import { titleOf } from "../../lib/mesos/workloads/task-properties/task-route";
+import { titleOf } from "../../lib/task/properties/task-route";
 import { app, escaped, file, traefik } from "../compose/proxies/proxied";
 import { PASSWORD, type Program } from "./programs";
 

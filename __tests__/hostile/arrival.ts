@@ -2,7 +2,7 @@ import { gunzipSync } from "node:zlib";
 
 import type { TerraformStack } from "cdktf";
 
-import { STEP_VARIABLE } from "../../lib/contracts/step-format";
+import { STEP_VARIABLE } from "../../lib/contracts/provisioner-format";
 import { configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 

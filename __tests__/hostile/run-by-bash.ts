@@ -6,7 +6,7 @@ import { userDataFiles } from "../../client/stacks/user-data";
 import { allResources, type Block } from "../support/template";
 import { type Case, stackWith } from "./cases";
 import type { Taken } from "./check-inputs";
-import { stepIn } from "../../lib/contracts/step-format";
+import { stepIn } from "../../lib/contracts/provisioner-format";
 
 /** Finds no program, so that each command only tells its words. */
 const TELL = 'enable -n test; command_not_found_handle() { printf "<%s>" "$@"; echo; }\n';

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import type { ParamsOf, RequestName } from "../../lib/contracts/requests";
+import type { ParamsOf, RequestName } from "../../machines/protocol/requests";
 import type { TrafficRule } from "../../lib/contracts/traffic-rules";
 import { Session } from "../../client/cluster/launcher/session";
 import { gapRecorder } from "../../machines/agent/request-log/gaps";

@@ -4,7 +4,7 @@ import { join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { Testing } from "cdktf";
 import { folderPath, storedName, UNUSABLE_FOLDER, verifiedFiles } from "../../lib/contracts/artifact-folder";
-import { savedArtifacts } from "../../lib/mesos/cluster/common/artifact-upload";
+import { savedArtifacts } from "../../lib/cluster/common/artifact-upload";
 import { stackFolder } from "../../lib/private/stack-paths";
 import { writeFolder } from "../../cli/commands/save-artifacts/write-folder";
 import { imageParts } from "../../cli/machine-image/packer-template";

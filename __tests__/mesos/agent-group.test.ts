@@ -1,8 +1,8 @@
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 import { Testing } from "cdktf";
-import type { AgentGroupProps } from "../../lib/mesos/cluster/aws/agent-group";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
+import type { AgentGroupProps } from "../../lib/cluster/aws/agent-group";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { userDataFiles } from "../../client/stacks/user-data";
 import { definitionsOf } from "../support/connecting";

@@ -1,7 +1,7 @@
 import { Testing, type TerraformStack } from "cdktf";
 import { Monitoring, MesosTask, type MesosTaskProps, SockShop, Volume } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
+import { Launcher } from "../../lib/deployment/launcher";
+import { serviceSpec } from "../../lib/task/definition/render-spec";
 import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { synthesized } from "../cli/deploy/summary/plans";

@@ -24,7 +24,7 @@ import {
   TaskSecret,
   VolumeBackup,
 } from "../../lib";
-import { tagScaledMachines } from "../../lib/mesos/cluster/aws/default-tags";
+import { tagScaledMachines } from "../../lib/cluster/aws/default-tags";
 import { hostsOf } from "../../cli/inspect/reach/hosts";
 import { withKnownImages } from "../compose/known-images";
 import { writeProject } from "../compose/projects";

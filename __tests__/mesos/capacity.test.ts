@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 
-import { capacityProblems } from "../../lib/mesos/workloads/placement/capacity";
-import type { Demand } from "../../lib/mesos/workloads/placement/demand";
-import { firstUnplaced } from "../../lib/mesos/workloads/placement/first-fit";
+import { capacityProblems } from "../../lib/task/placement/capacity";
+import type { Demand } from "../../lib/task/placement/demand";
+import { firstUnplaced } from "../../lib/task/placement/first-fit";
 
 const AGENTS = { count: 3, resources: { cpus: 2, memoryMiB: 6144 } };
 

@@ -1,6 +1,6 @@
 import { type TerraformStack, TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
 import type { NetworkAttributes } from "../../lib/network/imported-network";
 import type { INetwork } from "../../lib/network/i-network";
 import { Network } from "../../lib/network/network";

@@ -4,7 +4,7 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { App, S3Backend, TerraformStack } from "cdktf";
 
 import { HostCluster, type IMesosCluster, MesosCluster, MesosTask, Protection } from "../../lib";
-import { stateReader } from "../../lib/mesos/cluster/imported/project-state";
+import { stateReader } from "../../lib/cluster/imported/project-state";
 import { writeProject } from "../compose/projects";
 import { otherProject } from "../support/other-project";
 import { importedCluster, testCluster, testNetwork, testStack } from "../support/stacks";

@@ -1,9 +1,9 @@
 import { Testing } from "cdktf";
 
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
-import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { UpdateStrategy } from "../../lib/mesos/workloads/task-properties/update-strategy";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
+import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
+import { UpdateStrategy } from "../../lib/task/properties/update-strategy";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 
 type Tasks = Record<string, Partial<MesosTaskProps>>;

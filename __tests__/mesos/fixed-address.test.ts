@@ -1,11 +1,11 @@
 import { Testing } from "cdktf";
 import { ADDRESS_RANGE } from "../../lib/contracts/address-format";
-import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
+import { MesosJob } from "../../lib/workloads/jobs/mesos-job";
+import { Launcher } from "../../lib/deployment/launcher";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
-import { WeaveNetwork } from "../../lib/weave/weave-network";
+import { WeaveNetwork } from "../../lib/network/weave-network";
 import { serviceSpecs } from "../support/step-inputs";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";

@@ -1,7 +1,7 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { MachineImage } from "../../lib/machine/machine-image";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import { MesosTask } from "../../lib/workloads/mesos-task";
 import { Network } from "../../lib/network/network";
 import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";
 import { Instance } from "@cdktf/provider-aws/lib/instance";

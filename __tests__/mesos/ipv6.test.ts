@@ -10,8 +10,8 @@ import { VpcSecurityGroupIngressRule as IngressRule } from "@cdktf/provider-aws/
 import { type TerraformStack, Testing } from "cdktf";
 import { HostCluster, LoadBalancer, NatGateways, Network, NetworkLoadBalancer } from "../../lib";
 import { ROUTER_PORTS } from "../../lib/contracts/ports";
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
-import { nftablesRules } from "../../lib/mesos/cluster/hosts/host-firewall";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
+import { nftablesRules } from "../../lib/cluster/hosts/host-firewall";
 import { testCluster, testNetwork, testStack } from "../support/stacks";
 import { configurationOf, resourcesOf } from "../support/template";
 

@@ -1,6 +1,6 @@
 import { TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
 import { ArtifactSource } from "../../lib/machine/artifact-source";
 import { runsStep } from "../support/steps";
 import { connectingById, connectionOf, keyOf } from "../support/connecting";

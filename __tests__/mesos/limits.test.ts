@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type LimitOptions, MesosTask, type MesosTaskProps } from "../../lib";
-import { jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
-import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
-import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
+import { jobSpec } from "../../lib/workloads/jobs/job-spec";
+import { DEFAULT_CAPABILITIES } from "../../lib/task/properties/limit-checks";
+import { taskSpec } from "../../lib/task/properties/resolve-task";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import { taskInfo, jobInfo } from "../support/task-info";
 
@@ -55,7 +55,7 @@ describe("the limits of a task", () => {
   });
 
   it("has the default capabilities of the agent's unit", () => {
-    const unit = join(__dirname, "../../lib/machine/rootfs/agent/etc/systemd/system/mesos-agent.service");
+    const unit = join(__dirname, "../../machines/rootfs/agent/etc/systemd/system/mesos-agent.service");
 
     expect(readFileSync(unit, "utf8")).toContain(JSON.stringify({ capabilities: DEFAULT_CAPABILITIES }));
   });

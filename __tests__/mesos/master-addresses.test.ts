@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 
-import { masterPlaces, quorum, zooKeeperUrl } from "../../lib/mesos/cluster/common/master-addresses";
+import { masterPlaces, quorum, zooKeeperUrl } from "../../lib/cluster/common/master-addresses";
 import { type Cidr, cidrContains, formatCidr, parseNetwork, subnetAt } from "../../lib/contracts/ipv4";
 import { cidrs } from "../network/arbitrary-cidr";
 

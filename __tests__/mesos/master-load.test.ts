@@ -1,5 +1,5 @@
 import { type IMesosCluster, MesosJob, MesosTask } from "../../lib";
-import { masterLoadWarning, mostTasksOf } from "../../lib/mesos/workloads/placement/master-load";
+import { masterLoadWarning, mostTasksOf } from "../../lib/task/placement/master-load";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 
 describe("the tasks that a master can hold", () => {

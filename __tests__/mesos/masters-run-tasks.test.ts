@@ -6,10 +6,10 @@ import { LbTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group
 import { NetworkInterface } from "@cdktf/provider-aws/lib/network-interface";
 
 import { USER_DATA_LIMIT_BYTES } from "../../lib/machine/user-data-base64";
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
-import { LoadBalancer } from "../../lib/mesos/access/balancers/load-balancer";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
+import { LoadBalancer } from "../../lib/access/balancers/load-balancer";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
 import type { ClusterOutput } from "../../client/cluster/outputs/cluster-outputs";
 import { frontsOf } from "../../client/cluster/urls";
 import { appStacks } from "../support/app";

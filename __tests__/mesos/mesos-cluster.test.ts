@@ -8,7 +8,7 @@ import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 import { TerraformOutput, type TerraformStack } from "cdktf";
 
 import { MachineImage } from "../../lib/machine/machine-image";
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { NatGateways } from "../../lib/network/network";
 import { testCluster, testNetwork, testStack } from "../support/stacks";

@@ -1,13 +1,13 @@
 import { TerraformVariable, Token } from "cdktf";
 
 import type { IMesosCluster } from "../../lib";
-import type { DeclaredAccess } from "../../lib/contracts/step-access";
+import type { DeclaredAccess } from "../../lib/contracts/provisioner-access";
 import { exactSecret } from "../../lib/contracts/terraform-names";
-import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
-import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
-import { UpdateStrategy } from "../../lib/mesos/workloads/task-properties/update-strategy";
+import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
+import { TaskSecret } from "../../lib/task/properties/task-secret";
+import { UpdateStrategy } from "../../lib/task/properties/update-strategy";
 import { stepInput } from "../../client/stacks/template";
 import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";

@@ -1,7 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { jobSpec } from "../../lib/mesos/workloads/jobs/job-spec";
+import { jobSpec } from "../../lib/workloads/jobs/job-spec";
 import { stepInput } from "../../client/stacks/template";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo, jobInfo } from "../support/task-info";

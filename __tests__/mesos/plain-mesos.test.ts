@@ -15,8 +15,8 @@ import {
   TaskRole,
   Volume,
 } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
+import { Launcher } from "../../lib/deployment/launcher";
+import { taskSpec } from "../../lib/task/properties/resolve-task";
 import { DISPOSABLE } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { taskInfo } from "../support/task-info";

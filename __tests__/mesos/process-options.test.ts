@@ -1,5 +1,5 @@
 import { HealthCheck, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
+import { taskSpec } from "../../lib/task/properties/resolve-task";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
 

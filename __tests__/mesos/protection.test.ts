@@ -1,9 +1,9 @@
 import { Testing } from "cdktf";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
-import { ClusterAccess, Protection } from "../../lib/mesos/workloads/task-properties/protection-options";
-import { PortProtocol } from "../../lib/mesos/workloads/task-properties/published-port";
+import { Launcher } from "../../lib/deployment/launcher";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
+import { ClusterAccess, Protection } from "../../lib/task/properties/protection-options";
+import { PortProtocol } from "../../lib/task/properties/published-port";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";

@@ -1,6 +1,6 @@
 import { Token } from "cdktf";
 import type { TaskRoute } from "../../lib";
-import { validateRoutes } from "../../lib/mesos/workloads/task-properties/route-checks";
+import { validateRoutes } from "../../lib/task/properties/route-checks";
 import { testStack } from "../support/stacks";
 
 const SECRET = Token.asString({ secret: true });

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as fc from "fast-check";
 
-import { calendarFault, lastDayOf } from "../../lib/mesos/workloads/jobs/calendar-event";
+import { calendarFault, lastDayOf } from "../../lib/workloads/jobs/calendar-event";
 
 /** The days of a calendar event by systemd, which lists them all. */
 function daysBySystemd(event: string): string[] {

@@ -1,8 +1,8 @@
 import { TerraformVariable } from "cdktf";
 
 import { HealthCheck, type MesosTaskProps } from "../../lib";
-import { markedSpec, specTriggers } from "../../lib/mesos/workloads/task-definitions/spec-record";
-import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
+import { markedSpec, specTriggers } from "../../lib/task/definition/spec-record";
+import { serviceSpec } from "../../lib/task/definition/render-spec";
 import { specIn, UNKNOWN } from "../../cli/deploy/summary/changes";
 import { testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";

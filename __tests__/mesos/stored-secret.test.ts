@@ -3,8 +3,8 @@ import { IamRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
 
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import { TaskSecret } from "../../lib/task/properties/task-secret";
 import { connectingById, definitionsOf, sentSpec } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesById } from "../support/template";

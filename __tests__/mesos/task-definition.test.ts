@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 
 import { Lazy, TerraformOutput, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 
-import { definitionText } from "../../lib/mesos/workloads/task-definitions/task-definition";
+import { definitionText } from "../../lib/task/definition/task-definition";
 import { anyText } from "../support/any-text";
 import { testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";

@@ -1,5 +1,5 @@
 import { HealthCheck, UpdateStrategy } from "../../lib";
-import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { taskInfo } from "../support/task-info";
 import { testTask } from "../support/task-spec";
 

@@ -1,5 +1,5 @@
 import { MesosTask, type MesosTaskProps, type TaskLinkOptions } from "../../lib";
-import { type LinkedTask, linkProblems } from "../../lib/mesos/workloads/task-properties/task-link";
+import { type LinkedTask, linkProblems } from "../../lib/task/properties/task-link";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 
 /** Tasks by name: the ports each listens on, and its links as `name:port`, with `!` for start order, `!!` also for restarts. */

@@ -5,7 +5,7 @@ import { Instance } from "@cdktf/provider-aws/lib/instance";
 import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
 import { userDataFiles } from "../../client/stacks/user-data";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesById, resourcesOf } from "../support/template";

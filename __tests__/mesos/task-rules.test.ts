@@ -3,10 +3,7 @@ import { join } from "node:path";
 
 import { testTask } from "../support/task-spec";
 
-const PROPS = readFileSync(
-  join(__dirname, "../../lib/mesos/workloads/task-properties/mesos-task-props.ts"),
-  "utf8",
-);
+const PROPS = readFileSync(join(__dirname, "../../lib/task/properties/mesos-task-props.ts"), "utf8");
 
 describe("the defaults of a task", () => {
   it("are those that the properties document", () => {

@@ -1,10 +1,10 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
-import type { StepName } from "../../lib/contracts/step-inputs";
-import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import type { StepName } from "../../lib/contracts/provisioner-inputs";
+import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
+import { MesosJob } from "../../lib/workloads/jobs/mesos-job";
+import { MesosTask } from "../../lib/workloads/mesos-task";
 import { stepInput } from "../../client/stacks/template";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { runsStep } from "../support/steps";

@@ -12,7 +12,7 @@ import {
   TaskSecret,
   VolumeBackup,
 } from "../../lib";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { Launcher } from "../../lib/deployment/launcher";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 
 type Props = Partial<MesosTaskProps>;

@@ -6,15 +6,15 @@ import { Instance } from "@cdktf/provider-aws/lib/instance";
 
 import { ArtifactSource } from "../../lib/machine/artifact-source";
 import { USER_DATA_LIMIT_BYTES } from "../../lib/machine/user-data-base64";
-import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
-import { isBootFile, nodeFiles } from "../../lib/mesos/node/node-files";
-import { NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
-import { WeaveNetwork } from "../../lib/weave/weave-network";
+import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
+import { isBootFile, nodeFiles } from "../../lib/machine/setup/machine-files";
+import { NODE_SECRETS } from "../../lib/machine/setup/machine-secrets";
+import { WeaveNetwork } from "../../lib/network/weave-network";
 import { expectGolden } from "../support/golden";
 import { testCluster, testStack } from "../support/stacks";
 import { resourcesOf } from "../support/template";
 
-const ROOTFS = join(__dirname, "../../lib/machine/rootfs");
+const ROOTFS = join(__dirname, "../../machines/rootfs");
 
 /** Files made of what the cluster knows. */
 const WRITTEN = ["/etc/cdktf-mesos/artifacts.json", "/etc/cdktf-mesos/node.env"];

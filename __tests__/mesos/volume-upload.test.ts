@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 
 import { HostCluster, MesosJob, MesosTask } from "../../lib";
-import { cachedDigests } from "../../lib/mesos/workloads/volumes/uploads/digest-cache";
-import { listSource } from "../../lib/mesos/workloads/volumes/uploads/source-files";
-import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
+import { cachedDigests } from "../../lib/task/volumes/uploads/digest-cache";
+import { listSource } from "../../lib/task/volumes/uploads/source-files";
+import { VolumeUpload } from "../../lib/task/volumes/uploads/volume-upload";
 import { sha256 } from "../../lib/contracts/hash";
 import { testStack } from "../support/stacks";
 

@@ -4,9 +4,9 @@ import type { TerraformStack } from "cdktf";
 
 import { RouteCertificate, TaskSecret } from "../../lib";
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
-import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { Launcher } from "../../lib/deployment/launcher";
+import { MesosTask } from "../../lib/workloads/mesos-task";
+import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { sha256 } from "../../lib/contracts/hash";

@@ -1,5 +1,5 @@
 import { TerraformVariable } from "cdktf";
-import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import { MesosTask } from "../../lib/workloads/mesos-task";
 import { testCluster, testStack } from "../support/stacks";
 
 /** The message for a task with some properties, as a program in JavaScript may give them. */

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { Session } from "../../client/cluster/launcher/session";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "../../development/package/extract-commit";
-import type { RequestName } from "../../lib/contracts/requests";
-import { FORMER_NAMES } from "../../lib/contracts/requests/former-names";
+import type { RequestName } from "../../machines/protocol/requests";
+import { FORMER_NAMES } from "../../machines/protocol/requests/former-names";
 import { HANDLERS } from "../../machines/launcher/api/handlers";
 import { withoutLauncher } from "../../machines/launcher/system/control-socket";
 import { channelTo } from "../launcher/support/in-process";

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
 import { fillCommand } from "./test-container";
-import { bundledLibrary, programText } from "../../lib/machine/programs";
+import { bundlesFolder, programText } from "../../lib/machine/programs";
 import { createQuickRepository, PASSWORD } from "../support/quick-repository";
 import { eventually, Sandbox, shipped } from "./sandbox";
 
@@ -39,8 +39,8 @@ beforeEach(async () => {
     RESTIC_PASSWORD: PASSWORD,
     RESTIC_CACHE_DIR: box.path("cache"),
   };
-  cpSync(shipped("mesos/workloads/volumes/backups/bin"), box.path(BIN), { recursive: true });
-  cpSync(`${bundledLibrary()}/machine/backup-bundle/backup.js`, box.path(PROGRAM));
+  cpSync(shipped("machines/scripts/backups/bin"), box.path(BIN), { recursive: true });
+  cpSync(`${bundlesFolder()}/backup/backup.js`, box.path(PROGRAM));
   for (const file of [PROGRAM, `${BIN}/volume-data`])
     for (const path of ["/opt/cdktf-mesos", "/run/"]) box.relocate(file, path);
   box.relocate(`${BIN}/back-up-volume`, "/opt/cdktf-mesos");

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { planHosts } from "../../lib/mesos/cluster/hosts/host-plan";
-import { hostTraffic } from "../../lib/mesos/cluster/hosts/host-traffic";
-import type { ClusterPort } from "../../lib/mesos/access/routes/published-ports";
+import { planHosts } from "../../lib/cluster/hosts/host-plan";
+import { hostTraffic } from "../../lib/cluster/hosts/host-traffic";
+import type { ClusterPort } from "../../lib/access/routes/published-ports";
 import { testStack } from "../support/stacks";
 import { NodeSandbox } from "./node-sandbox";
 import { type IptablesVersion, offerWeave, useIptables } from "./weave-rules";

@@ -1,10 +1,10 @@
-import { EXIT_CODES } from "../../lib/contracts/exit-codes";
+import { EXIT_CODES } from "../../machines/protocol/exit-codes";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { ArtifactRoute } from "../../lib/contracts/artifact-route";
 import { NodeSandbox } from "./node-sandbox";
-import { sourceUrlsFile } from "../../lib/mesos/cluster/hosts/shared-host-files";
+import { sourceUrlsFile } from "../../lib/cluster/hosts/shared-host-files";
 
 const SCRIPT = "opt/cdktf-mesos/bin/check-host";
 const HEADING =

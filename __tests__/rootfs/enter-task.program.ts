@@ -8,10 +8,7 @@ import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const SCRIPT = readFileSync(join(__dirname, "../../cli/commands/exec/bin/enter-task"), "utf8");
 
-const SUPERVISOR = join(
-  __dirname,
-  "../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task",
-);
+const SUPERVISOR = join(__dirname, "../../machines/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task");
 
 /** Like Mesos' executor, it stays in the sandbox. The task gets a root with this host's programs, and fewer rights. */
 const EXECUTOR = `

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { archiveParts, SECRET_CHARACTERS } from "../../lib/mesos/cluster/aws/group-files";
-import { archiveOf } from "../../lib/mesos/node/node-files";
+import { archiveParts, SECRET_CHARACTERS } from "../../lib/cluster/aws/group-files";
+import { archiveOf } from "../../lib/machine/setup/machine-files";
 import { NodeSandbox } from "./node-sandbox";
 import { shipped } from "./sandbox";
 
@@ -28,7 +28,7 @@ describe("fetch-files", () => {
   beforeEach(() => {
     sandbox = new NodeSandbox("agent");
     sandbox.settings({ JOIN_SECRET: "demo/agent-burst" });
-    sandbox.write(JOIN_NODE, readFileSync(shipped("mesos/cluster/aws/node/bin/fetch-files"), "utf8"));
+    sandbox.write(JOIN_NODE, readFileSync(shipped("machines/scripts/agent-group/bin/fetch-files"), "utf8"));
     sandbox.relocate(JOIN_NODE, "/run/");
     const SecretString = JSON.stringify({ lock: gzipSync("the lock").toString("base64") });
     sandbox.write("run/cdktf-mesos-handed", JSON.stringify({ SecretString }));

@@ -2,7 +2,7 @@ import { copyFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 
-import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../lib/deployment/launcher-folder";
 import { CURL, curlConfig, LOGIN, nodePreload } from "../support/aws-api";
 import { SecretStore } from "../support/secret-store";
 import { Sandbox, shipped } from "./sandbox";
@@ -109,7 +109,7 @@ describe("fetch-secrets", () => {
     sandbox.command("curl", CURL);
     sandbox.write(".curlrc", curlConfig(...listeners, sandbox.write("ca.pem", store.authority)));
     const script = `source "$1"; aws_json secretsmanager secretsmanager.GetSecretValue <<<'{"SecretId":"a"}'`;
-    const library = shipped("machine/rootfs/cloud/opt/cdktf-mesos/lib/aws.sh");
+    const library = shipped("machines/rootfs/cloud/opt/cdktf-mesos/lib/aws.sh");
 
     const { stdout } = await sandbox.run(sandbox.write("call", script), [library], {
       AWS_ACCESS_END: "999",

@@ -10,14 +10,14 @@ import { sha256 } from "../../lib/contracts/hash";
 import { programText } from "../../lib/machine/programs";
 import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { PROMOTED_VARIABLE } from "../../lib/contracts/image-build";
-import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../lib/deployment/launcher-folder";
 import { makeKeyPair } from "../../simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
 import { type Run, Sandbox } from "./sandbox";
 import { HOST_KEYS_FOLDER } from "../../lib/contracts/file-paths";
 import { ALL_KEYS_AT } from "../../client/cluster/ssh/records";
-import { accessTo, runStep } from "../client/cluster/steps/support";
+import { accessTo, runStep } from "../client/cluster/provisioners/support";
 
 const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
 /** The port of masters is fixed, so each run takes addresses of its own on loopback. */

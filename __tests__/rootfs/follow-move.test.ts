@@ -13,7 +13,7 @@ describe("follow-move", () => {
   afterEach(() => sandbox.remove());
 
   function follow() {
-    const text = readFileSync(shipped("mesos/cluster/hosts/node/bin/follow-move"), "utf8");
+    const text = readFileSync(shipped("machines/scripts/moved-host/bin/follow-move"), "utf8");
     const script = text.replace(/\/(?:opt|etc)\/cdktf-mesos/g, (path) => sandbox.path(path));
     return sandbox.run(sandbox.write("follow-move", script, 0o755), ["nas", "demo", "10.40.1.12"]);
   }

@@ -57,7 +57,7 @@ describe("install-launcher", () => {
     "has a unit that systemd accepts, for any folder of the launcher",
     async () => {
       // all that a directory's name may hold, see LauncherOptions
-      const text = readFileSync(shipped("mesos/launcher/lib/mesos-launcher.service"), "utf8")
+      const text = readFileSync(shipped("machines/scripts/launcher/lib/mesos-launcher.service"), "utf8")
         .replace("@NODE@", process.execPath)
         .replace("@LAUNCHER_ROOT@", "/-o/..p/T.9_-/launcher");
       const options = [

@@ -41,7 +41,9 @@ function told(role: keyof typeof LETTERS): string[] {
 
 /** Files on a machine of a role: those in its user-data, and others that `npm run drills -- files` checks. */
 function files(role: keyof typeof LETTERS): string[] {
-  const brought = ["common", role, "cloud"].flatMap((part) => rootfsFiles(shipped(`machine/rootfs/${part}`)));
+  const brought = ["common", role, "cloud"].flatMap((part) =>
+    rootfsFiles(shipped(`machines/rootfs/${part}`)),
+  );
   const found = [...FILE_CASES[role].map(({ file }) => file), ...Object.keys(NOT_TAKEN[role])];
   return [...brought.map(({ path }) => path), ...found];
 }
@@ -55,7 +57,7 @@ type Entity = { type?: string; values?: string[] };
 
 /** A line for each action, who may do it, and to what. */
 function allowed(): string[] {
-  const text = readFileSync(shipped("machine/rootfs/common/etc/cdktf-mesos/acls.json"), "utf8");
+  const text = readFileSync(shipped("machines/rootfs/common/etc/cdktf-mesos/acls.json"), "utf8");
   const { permissive, ...actions } = JSON.parse(text) as Record<string, Record<string, Entity>[]>;
   expect(permissive).toBe(false);
   const named = ({ type, values = [] }: Entity) => (type === "ANY" ? ["any"] : values);
@@ -85,7 +87,7 @@ describe("docs/reference/machines.md", () => {
 
   it("names all further files of your own hosts", () => {
     const page = /^Your own hosts also get .*/m.exec(DOC)?.[0] ?? "";
-    const own = rootfsFiles(shipped("machine/rootfs/host")).map(({ path }) => path);
+    const own = rootfsFiles(shipped("machines/rootfs/host")).map(({ path }) => path);
     const names = [...told("agent"), ...[...page.matchAll(/`(\/[^`]+)`/g)].map(([, name = ""]) => name)];
 
     expect(own.filter((path) => !names.some((name) => matches(path, name)))).toEqual([]);

@@ -15,7 +15,7 @@ describe("the library of a node's scripts", () => {
 
   describe("wait_until", () => {
     beforeEach(() => {
-      const library = readFileSync(shipped("machine/rootfs/common/opt/cdktf-mesos/lib/node.sh"), "utf8");
+      const library = readFileSync(shipped("machines/rootfs/common/opt/cdktf-mesos/lib/node.sh"), "utf8");
       sandbox.write("opt/cdktf-mesos/lib/node.sh", library);
       sandbox.command("sleep", "");
     });

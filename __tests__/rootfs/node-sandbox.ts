@@ -136,13 +136,13 @@ export class NodeSandbox extends Sandbox {
 
 function shippedFiles(role: string, place: string): ShippedFile[] {
   const sources = new Map<string, string>();
-  for (const folder of ["common", role, place].map((part) => shipped(`machine/rootfs/${part}`)))
+  for (const folder of ["common", role, place].map((part) => shipped(`machines/rootfs/${part}`)))
     for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" }))
       sources.set(name, join(folder, name));
   // clean-host sends these.
   if (place === "host")
     for (const script of ["prepare-removal", "spare-docker"])
-      sources.set(join(SCRIPTS, "bin", script), shipped(`../cli/migration/bin/${script}`));
+      sources.set(join(SCRIPTS, "bin", script), shipped(`cli/migration/bin/${script}`));
   return [...sources]
     .filter(([, source]) => statSync(source).isFile())
     .map(([name, source]) => {

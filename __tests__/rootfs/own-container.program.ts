@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { installPrograms } from "./test-container";
 import { IMAGE_VARIABLE } from "../../lib/contracts/image-settings";
 import { type ContainerStart, START_VARIABLE } from "../../lib/contracts/container-spec";
-import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
+import { DEFAULT_CAPABILITIES } from "../../lib/task/properties/limit-checks";
 import { eventually } from "../../simulation/aws/account/eventually";
 import { firstProcessBelow } from "../../simulation/aws/account/process-family";
 import { containerCommand, TASK_PROGRAMS } from "../../simulation/mesos/task/container-command";

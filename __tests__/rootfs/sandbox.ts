@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { NODE_JS, NODE_JS_FOLDER } from "../../lib/contracts/file-paths";
 
-const LIB = join(__dirname, "../../lib");
+const REPOSITORY = join(__dirname, "../..");
 
 /** How a script ended, and what it printed. */
 export interface Run {
@@ -72,7 +72,7 @@ export class Sandbox {
   /** A copy of the launcher's scripts. No master of its answers. */
   launcher(): string {
     const root = this.path("launcher");
-    cpSync(join(LIB, "mesos/launcher"), root, { recursive: true });
+    cpSync(shipped("machines/scripts/launcher"), root, { recursive: true });
     this.write("launcher/etc/master", "zk://10.0.0.4:2181/mesos");
     this.command("ip", "echo '192.0.2.1 via 10.0.0.1 dev ens5 src 10.0.0.4 uid 0 \\    cache'");
     this.command("curl", "exit 7");
@@ -141,7 +141,7 @@ export class Sandbox {
 
 /** Path of a script as it is shipped. */
 export function shipped(path: string): string {
-  return join(LIB, path);
+  return join(REPOSITORY, path);
 }
 
 /** Waits until a condition holds; fails after 40 seconds, as CI runs much side by side. */

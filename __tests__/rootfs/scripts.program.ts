@@ -1,12 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const REPOSITORY = join(__dirname, "../..");
 
-const files = readdirSync(join(REPOSITORY, "lib"), { recursive: true, encoding: "utf8" }).map(
-  (path) => `lib/${path}`,
-);
+const files = globSync("machines/{rootfs,scripts}/**", { cwd: REPOSITORY });
 const commands = files.filter((path) => /\/bin\/[^/]+$/.test(path)).sort();
 const libraries = files.filter((path) => path.endsWith(".sh")).sort();
 const scripts = [...commands, ...libraries];
@@ -32,14 +30,14 @@ describe("scripts", () => {
     expect([...folders].sort()).toEqual([
       ...["agent", "agent/images", "cloud", "common", "host", "master"].map((part) => {
         const [role, ...folder] = part.split("/");
-        return ["lib/machine/rootfs", role, "opt/cdktf-mesos", ...folder].join("/");
+        return ["machines/rootfs", role, "opt/cdktf-mesos", ...folder].join("/");
       }),
-      "lib/mesos/access/routes/node",
-      "lib/mesos/cluster/aws/node",
-      "lib/mesos/cluster/hosts/node",
-      "lib/mesos/launcher",
-      "lib/mesos/workloads/volumes/agent",
-      "lib/mesos/workloads/volumes/backups",
+      "machines/scripts/agent-group",
+      "machines/scripts/backups",
+      "machines/scripts/launcher",
+      "machines/scripts/moved-host",
+      "machines/scripts/router",
+      "machines/scripts/volumes",
     ]);
   });
 

@@ -89,9 +89,7 @@ describe("serve-role", () => {
     const script = `cd; sed "s|=/opt/|=$HOME/opt/|" "$1" >volume-data; mv fetched ".${ROLES_FOLDER}/backup.$$"
       exec bash volume-data restic --no-cache cat config <variables`;
 
-    await sandbox.run(sandbox.write("call", script), [
-      shipped("mesos/workloads/volumes/backups/bin/volume-data"),
-    ]);
+    await sandbox.run(sandbox.write("call", script), [shipped("machines/scripts/backups/bin/volume-data")]);
     s3.close();
 
     expect([...tokens]).toEqual([LOGIN.Token]);

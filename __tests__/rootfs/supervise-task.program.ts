@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-const PROGRAM = join(__dirname, "../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task");
+const PROGRAM = join(__dirname, "../../machines/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task");
 
 const argumentsFor = (signal: number, script: string, events = "", ending = "-") => [
   `${signal}`,

@@ -22,7 +22,7 @@ export const NAMESPACES = [...(IS_ROOT ? [] : ["--map-root-user"]), "--mount", "
  */
 export function installPrograms(folder: string): string {
   const [opt, wrapper] = [join(folder, "opt/cdktf-mesos"), join(folder, "mesos-containerizer")];
-  fs.cpSync(shipped("machine/rootfs/agent/opt/cdktf-mesos"), opt, { recursive: true });
+  fs.cpSync(shipped("machines/rootfs/agent/opt/cdktf-mesos"), opt, { recursive: true });
   fs.writeFileSync(join(opt, "lib/start.js"), programText("start"));
   const script = join(opt, "images/bin/mesos-containerizer");
   fs.writeFileSync(script, fs.readFileSync(script, "utf8").replace(NODE_JS, process.execPath));

@@ -42,7 +42,7 @@ function secrets(...names: string[]): string[] {
 
 /** Units of a role: those that all have, and its own. */
 function unitsOf(role: string): Record<string, string> {
-  const directories = ["common", role].map((part) => shipped(`machine/rootfs/${part}/${SYSTEMD}`));
+  const directories = ["common", role].map((part) => shipped(`machines/rootfs/${part}/${SYSTEMD}`));
   return Object.fromEntries(
     directories.flatMap((directory) =>
       readdirSync(directory).map((name) => [name, readFileSync(join(directory, name), "utf8")]),
@@ -51,7 +51,7 @@ function unitsOf(role: string): Record<string, string> {
 }
 
 function isShipped(role: string, path: string): boolean {
-  return ["common", role].some((part) => existsSync(shipped(`machine/rootfs/${part}${path}`)));
+  return ["common", role].some((part) => existsSync(shipped(`machines/rootfs/${part}${path}`)));
 }
 
 /** Flags of a program, with what they are set to. */
@@ -69,11 +69,11 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
 
   it("are those its role names", () => {
     const text = ["common/opt/cdktf-mesos/lib/role.sh", `${role}/opt/cdktf-mesos/lib/role-${role}.sh`]
-      .map((file) => readFileSync(shipped(`machine/rootfs/${file}`), "utf8"))
+      .map((file) => readFileSync(shipped(`machines/rootfs/${file}`), "utf8"))
       .join("");
     const names = text.match(/(?<=^ROLE_UNITS\+?=\()[^)]*/gm)?.join(" ") ?? "";
 
-    const joining = readFileSync(shipped("machine/rootfs/common/opt/cdktf-mesos/bin/join-node"), "utf8");
+    const joining = readFileSync(shipped("machines/rootfs/common/opt/cdktf-mesos/bin/join-node"), "utf8");
     const sometimes = role === "agent" ? (joining.match(/(?<= enable )mesos-\w+/g) ?? []) : [];
 
     expect(atBoot.map(([name]) => name).sort()).toEqual(
@@ -162,7 +162,7 @@ const NOT_NEEDED = [
 ];
 
 describe("units", () => {
-  const launcher = readFileSync(shipped("mesos/launcher/lib/mesos-launcher.service"), "utf8");
+  const launcher = readFileSync(shipped("machines/scripts/launcher/lib/mesos-launcher.service"), "utf8");
   const all: Record<string, string> = {
     ...unitsOf("master"),
     ...unitsOf("agent"),

@@ -1,4 +1,4 @@
-import { EXIT_CODES } from "../../lib/contracts/exit-codes";
+import { EXIT_CODES } from "../../machines/protocol/exit-codes";
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -27,11 +27,11 @@ describe("volumes", () => {
   beforeEach(() => {
     sandbox = new NodeSandbox("agent", "host");
     sandbox.settings();
-    sandbox.write(SCRIPT, readFileSync(shipped("mesos/workloads/volumes/agent/bin/volumes"), "utf8"), 0o755);
+    sandbox.write(SCRIPT, readFileSync(shipped("machines/scripts/volumes/bin/volumes"), "utf8"), 0o755);
     for (const library of ["lib/volume-disks.sh", "lib/volume-status.sh"]) {
       sandbox.write(
         `opt/cdktf-mesos/${library}`,
-        readFileSync(shipped(`mesos/workloads/volumes/agent/${library}`), "utf8"),
+        readFileSync(shipped(`machines/scripts/volumes/${library}`), "utf8"),
       );
     }
     sandbox.relocate("opt/cdktf-mesos/lib/volume-disks.sh", "/dev/disk");

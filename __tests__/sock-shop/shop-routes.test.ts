@@ -1,8 +1,8 @@
 import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosCluster, Protection, SockShop, type SockShopProps } from "../../lib";
-import { ImportedCluster } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { ImportedCluster } from "../../lib/cluster/imported/imported-cluster";
+import { Launcher } from "../../lib/deployment/launcher";
 import { serviceSpecs } from "../support/step-inputs";
 import { DISPOSABLE, shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";

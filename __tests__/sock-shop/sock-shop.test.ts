@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
-import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
-import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
-import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
+import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
+import { Launcher } from "../../lib/deployment/launcher";
+import { TaskSecret } from "../../lib/task/properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { stepInput } from "../../client/stacks/template";

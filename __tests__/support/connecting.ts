@@ -2,7 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { TerraformStack } from "cdktf";
 
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { definitionText } from "../../lib/mesos/workloads/task-definitions/task-definition";
+import { definitionText } from "../../lib/task/definition/task-definition";
 import { stepInput, stepsIn } from "../../client/stacks/template";
 import { infoOf } from "./task-info";
 import { type Block, resourcesById } from "./template";

@@ -1,6 +1,6 @@
 /** Stand-ins for the launcher's interface, for tests of commands. `TestHost` has the real one. */
 import { FORMAT } from "../../lib/contracts/format";
-import type { RequestName } from "../../lib/contracts/requests";
+import type { RequestName } from "../../machines/protocol/requests";
 import type { Ask } from "../../client/cluster/launcher/masters";
 import { overSessions } from "../../client/cluster/launcher/sessions";
 

@@ -1,5 +1,5 @@
 /** Commands of sh with which a test sends a request on a master, as root. */
-import type { ParamsOf, RequestName } from "../../lib/contracts/requests";
+import type { ParamsOf, RequestName } from "../../machines/protocol/requests";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 const ROOT = "/opt/cdktf-mesos/launcher";

@@ -1,5 +1,5 @@
 import { Testing, type TerraformStack } from "cdktf";
-import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
+import type { StepInputs, StepName } from "../../lib/contracts/provisioner-inputs";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { allResourcesOf, stepInput, type Template } from "../../client/stacks/template";
 

@@ -1,5 +1,5 @@
-import { stepIn } from "../../lib/contracts/step-format";
-import type { StepName } from "../../lib/contracts/step-inputs";
+import { stepIn } from "../../lib/contracts/provisioner-format";
+import type { StepName } from "../../lib/contracts/provisioner-inputs";
 
 /** Matches a provisioner that runs this step with at least this input. */
 export function runsStep(name: StepName, input: object = {}): unknown {

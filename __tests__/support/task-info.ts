@@ -1,10 +1,10 @@
 /** The definition that the launcher derives from a task's properties. */
 import type { TaskInfo } from "../../lib/contracts/definition-format";
-import { taskInfo as derived } from "../../lib/contracts/task-info";
+import { taskInfo as derived } from "../../machines/protocol/task-info";
 import { type TaskSpec, versionOf } from "../../lib/contracts/task-spec";
-import { type JobSpec, specOfJob } from "../../lib/mesos/workloads/jobs/job-spec";
-import { serviceSpec } from "../../lib/mesos/workloads/task-definitions/task-spec";
-import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { type JobSpec, specOfJob } from "../../lib/workloads/jobs/job-spec";
+import { serviceSpec } from "../../lib/task/definition/render-spec";
+import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { sha256 } from "../../lib/contracts/hash";
 
 /** The TaskInfo of a task with this spec. */

@@ -1,5 +1,5 @@
-import { withDefaults } from "../../lib/mesos/workloads/task-properties/task-spec";
-import type { TaskSettings } from "../../lib/mesos/workloads/task-properties/task-rules";
+import { withDefaults } from "../../lib/task/properties/resolve-task";
+import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { importedCluster, testStack } from "./stacks";
 
 /** A task `web` of the image `nginx`, with defaults for everything else that is not given. */

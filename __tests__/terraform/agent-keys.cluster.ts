@@ -16,7 +16,7 @@ import { onTerminal } from "../support/on-terminal";
 import { describeTerraform, runProgram, type TerraformRun } from "../support/terraform";
 import { programFor } from "../cli/new-project/support";
 import { linkModules } from "../simulation/rehearsal/small-project";
-import { accessTo, environmentFor, stepBundle } from "../client/cluster/steps/support";
+import { accessTo, environmentFor, stepBundle } from "../client/cluster/provisioners/support";
 
 let mockHome = "";
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => mockHome }));
@@ -24,7 +24,7 @@ jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir:
 /** Logs in with the library's scripts and with Terraform, and notes the keys that the machine can use meanwhile. */
 const PROGRAM = `
 const { App, TerraformStack, TerraformVariable } = require("cdktf");
-const { onNode } = require("cdktf-mesos/lib/mesos/ssh/connection");
+const { onNode } = require("cdktf-mesos/lib/ssh/connection");
 const { TerraformData } = require("cdktf-mesos/lib/private/terraform-data");
 const { withMetadata } = require("cdktf-mesos/lib/private/with-metadata");
 

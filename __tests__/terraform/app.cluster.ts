@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { NodeRole } from "../../lib/mesos/node/node-files";
-import { AUTHORITY_KEY, NODE_SECRETS, type NodeSecret } from "../../lib/mesos/node/node-secrets";
+import type { NodeRole } from "../../lib/machine/setup/machine-files";
+import { AUTHORITY_KEY, NODE_SECRETS, type NodeSecret } from "../../lib/machine/setup/machine-secrets";
 import { sha256 } from "../../lib/contracts/hash";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { applyLine } from "../../client/terraform/apply-line";

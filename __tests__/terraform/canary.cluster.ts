@@ -17,7 +17,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Fn, TerraformStack, TerraformVariable } from "cdktf";
 
 import { ComposeApplication, MesosTask, TaskFile, TaskSecret } from "../../lib";
-import { AUTHORITY_KEY, NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
+import { AUTHORITY_KEY, NODE_SECRETS } from "../../lib/machine/setup/machine-secrets";
 import { sha256 } from "../../lib/contracts/hash";
 import { listenInside } from "../../simulation/aws/account/machine-listener";
 import { namespaceMode } from "../../simulation/aws/account/namespace";
@@ -218,7 +218,7 @@ describeTerraform("a deploy with traceable secrets", () => {
   /** Makes the masters load the module that `keepSecret` writes. Without that, their script fails before it sends a request. */
   function redirectAws(): void {
     const script = join(directory, "fetch-secrets");
-    const text = readFileSync(shipped("mesos/launcher/bin/fetch-secrets"), "utf8");
+    const text = readFileSync(shipped("machines/scripts/launcher/bin/fetch-secrets"), "utf8");
     writeFileSync(script, text.replace("@NODE@", "@NODE@ --require /etc/simulated-aws.js"), { mode: 0o755 });
     fetchSecretsWith(script, stack.directory);
   }

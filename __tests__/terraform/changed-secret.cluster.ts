@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 
-import { changedSecret } from "../../lib/mesos/node/changed-secret";
-import { clusterSecret } from "../../lib/mesos/node/node-secrets";
+import { changedSecret } from "../../lib/machine/setup/changed-secret";
+import { clusterSecret } from "../../lib/machine/setup/machine-secrets";
 import { sha256 } from "../../lib/contracts/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { saveNewSecret } from "../../cli/commands/change-passwords/secrets-file";

@@ -3,8 +3,8 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 import { Construct } from "constructs";
-import { keepDefaultNetwork } from "../../lib/mesos/cluster/live-cluster-rules/kept-default-network";
-import { MasterCount } from "../../lib/mesos/cluster/live-cluster-rules/master-count";
+import { keepDefaultNetwork } from "../../lib/cluster/live-cluster-rules/kept-default-network";
+import { MasterCount } from "../../lib/cluster/live-cluster-rules/master-count";
 import { testApp } from "../support/stacks";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 

@@ -8,7 +8,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { MesosJob, MesosTask, TaskFile } from "../../lib";
-import { FILE_LIMITS } from "../../lib/mesos/workloads/task-properties/file-source";
+import { FILE_LIMITS } from "../../lib/task/properties/file-source";
 import { type Rehearsal, startRehearsal } from "../../simulation/rehearsal";
 import type { Machine } from "../../simulation/rehearsal/machine";
 import { testCluster } from "../support/stacks";

@@ -3,7 +3,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, LocalBackend, TerraformStack } from "cdktf";
 
 import { FINGERPRINTS_TRIGGER } from "../../lib/contracts/spec-record";
-import { generationTrigger, KEEP_GENERATION } from "../../lib/mesos/workloads/deployment/installation";
+import { generationTrigger, KEEP_GENERATION } from "../../lib/deployment/installation";
 import { describeTerraform, type Json, type TerraformProject, terraformProject } from "../support/terraform";
 
 describeTerraform("the fingerprints of a task", () => {

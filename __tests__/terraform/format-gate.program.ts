@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { App, LocalBackend, TerraformOutput, TerraformStack, Testing } from "cdktf";
 import { type StoredState } from "../../cli/migration/state";
 import { FORMAT, MIGRATION_VARIABLE } from "../../lib/contracts/format";
-import { formatGate, outputFormat, requireGate } from "../../lib/mesos/workloads/deployment/format-gate";
+import { formatGate, outputFormat, requireGate } from "../../lib/deployment/format-gate";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { closedGates } from "../../cli/migration/gate";
 import { oldFormatMarks } from "../../cli/migration/old-commands-recover";

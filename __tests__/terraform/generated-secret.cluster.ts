@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { TerraformLocal, TerraformStack, TerraformVariable } from "cdktf";
 
 import { macosPath } from "../../development/macos/macos-path";
-import { generatedSecret } from "../../lib/mesos/cluster/common/generated-secret";
-import { changedSecret } from "../../lib/mesos/node/changed-secret";
-import { clusterSecret } from "../../lib/mesos/node/node-secrets";
-import { keyText } from "../../lib/mesos/ssh/key-text";
+import { generatedSecret } from "../../lib/cluster/common/generated-secret";
+import { changedSecret } from "../../lib/machine/setup/changed-secret";
+import { clusterSecret } from "../../lib/machine/setup/machine-secrets";
+import { keyText } from "../../lib/ssh/key-text";
 import { sha256 } from "../../lib/contracts/hash";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { saveNewSecret } from "../../cli/commands/change-passwords/secrets-file";

@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 
 import { TerraformStack } from "cdktf";
 
-import { onNode } from "../../lib/mesos/ssh/connection";
-import { resolveSshAccess } from "../../lib/mesos/ssh/ssh-access";
+import { onNode } from "../../lib/ssh/connection";
+import { resolveSshAccess } from "../../lib/ssh/ssh-access";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { makeKeyPair } from "../../simulation/aws/account/key-pair";
 import { describeTerraform } from "../support/terraform";

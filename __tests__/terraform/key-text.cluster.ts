@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { Fn, TerraformOutput, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 
-import { clusterSecret } from "../../lib/mesos/node/node-secrets";
-import { keyText } from "../../lib/mesos/ssh/key-text";
+import { clusterSecret } from "../../lib/machine/setup/machine-secrets";
+import { keyText } from "../../lib/ssh/key-text";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { KEY_FORMS, type KeyForm, makeKeys, wasTaken } from "../support/key-forms";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";

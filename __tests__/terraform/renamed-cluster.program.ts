@@ -1,7 +1,7 @@
 import { type TerraformResource, TerraformStack } from "cdktf";
 import { HostCluster } from "../../lib";
-import { stepIn } from "../../lib/contracts/step-format";
-import type { StepInputs } from "../../lib/contracts/step-inputs";
+import { stepIn } from "../../lib/contracts/provisioner-format";
+import type { StepInputs } from "../../lib/contracts/provisioner-inputs";
 import {
   describeTerraform,
   type StackFolder,

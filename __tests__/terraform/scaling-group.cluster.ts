@@ -4,9 +4,9 @@ import { SecurityGroup } from "@cdktf/provider-aws/lib/security-group";
 import { TerraformOutput, TerraformStack } from "cdktf";
 
 import { Network } from "../../lib";
-import { NodeInstanceProfile } from "../../lib/mesos/cluster/aws/instance-profile";
-import { ScalingGroup } from "../../lib/mesos/cluster/aws/scaling-group";
-import { outdatedMachines } from "../../lib/mesos/cluster/live-cluster-rules/outdated-machines";
+import { NodeInstanceProfile } from "../../lib/cluster/aws/instance-profile";
+import { ScalingGroup } from "../../lib/cluster/aws/scaling-group";
+import { outdatedMachines } from "../../lib/cluster/live-cluster-rules/outdated-machines";
 import { outdatedGroups } from "../../client/cluster/machines/scaling-groups";
 import {
   describeTerraform,

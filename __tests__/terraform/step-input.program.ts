@@ -1,6 +1,6 @@
 import { Fn, TerraformStack, TerraformVariable } from "cdktf";
-import { stepIn } from "../../lib/contracts/step-format";
-import { localStep, stepCondition } from "../../lib/mesos/ssh/step";
+import { stepIn } from "../../lib/contracts/provisioner-format";
+import { localStep, stepCondition } from "../../lib/ssh/provisioner";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { terraformLiteral } from "../../lib/private/terraform-literal";
 import { describeTerraform, terraformProject } from "../support/terraform";

@@ -1,6 +1,6 @@
 import { TerraformVariable } from "cdktf";
 
-import { WeaveNetwork, type WeaveNetworkProps } from "../../lib/weave/weave-network";
+import { WeaveNetwork, type WeaveNetworkProps } from "../../lib/network/weave-network";
 import { testCluster, testNetwork, testStack } from "../support/stacks";
 import { allResources } from "../support/template";
 

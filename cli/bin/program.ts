@@ -8,7 +8,7 @@ import { nameStacks } from "../../client/stacks/environments";
 import { requireOneEnvironment } from "../../client/stacks/stack-files";
 import { COMMAND, ignoreClosedOutput, IS_SHOP_ALIAS, progress } from "../../client/terminal/print";
 import { refuseUnreadUrl } from "../../client/terminal/cluster-url";
-import { withDiskAdvice } from "../../lib/contracts/full-disk";
+import { withDiskAdvice } from "../../machines/protocol/full-disk";
 
 /** The exit code after an error, for each kind of command. */
 const FAILED = { cluster: 2, project: 1 } as const;

@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { imageTags } from "../../lib/contracts/backup-format";
-import { EXIT_CODES } from "../../lib/contracts/exit-codes";
+import { imageTags } from "../../machines/protocol/backup-format";
+import { EXIT_CODES } from "../../machines/protocol/exit-codes";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { askPins } from "../../client/cluster/pins";

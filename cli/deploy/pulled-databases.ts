@@ -1,7 +1,7 @@
 /** A tag such as `latest` moves to other major versions, so `--pull` can change a database although its record stays the same. */
 import { type Database, recordedServices } from "../../lib/contracts/data-losses";
 import { POSTGRESQL, postgresVersionIn } from "../../lib/contracts/database-images";
-import { UPGRADE_PAGE } from "../../lib/contracts/database-versions";
+import { UPGRADE_PAGE } from "../../machines/protocol/database-versions";
 import { parseImageName } from "../../lib/contracts/image-name";
 import type * as Builders from "../../lib/contracts/lookup/local-builders";
 import type * as Registry from "../../lib/contracts/lookup/registry";

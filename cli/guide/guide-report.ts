@@ -1,4 +1,4 @@
-import { withoutEscapes } from "../../lib/contracts/escapes";
+import { withoutEscapes } from "../../machines/protocol/escapes";
 import type { Step } from "./parse-guide";
 
 /** Result of a step. */

@@ -33,7 +33,7 @@ const SCRIPT = join(__dirname, "prepare-image");
 
 /** The files that the script needs, and for which user-data has no space. */
 export const IMAGE_UPLOADS = ["bin/forget-identity", "lib/forget.sh"].map((file) => ({
-  source: join(__dirname, "../../lib/machine/rootfs/common/opt/cdktf-mesos", file),
+  source: join(__dirname, "../../machines/rootfs/common/opt/cdktf-mesos", file),
   destination: `/tmp/${basename(file)}`,
 }));
 

@@ -3,8 +3,8 @@ import { provisionersIn } from "../../client/stacks/template";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { LABELS, WORD_PREFIX } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
-import { RESTART_LABEL } from "../../lib/contracts/lifecycle-format";
-import { isFolderImage } from "../../lib/contracts/pin-format";
+import { RESTART_LABEL } from "../../machines/protocol/lifecycle-format";
+import { isFolderImage } from "../../machines/protocol/pin-format";
 import { shortHash } from "../../lib/contracts/short-hash";
 import { resourcesOf, UNKNOWN } from "../deploy/summary/changes";
 import {

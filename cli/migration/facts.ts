@@ -3,7 +3,7 @@
  * stopped. They have no secrets.
  */
 import type { TaskInfo } from "../../lib/contracts/definition-format";
-import type { Pin } from "../../lib/contracts/pin-format";
+import type { Pin } from "../../machines/protocol/pin-format";
 import type { Policy } from "../../lib/contracts/policy-format";
 import type { ProgramStack } from "./program";
 import type { StoredState } from "./state";

@@ -1,4 +1,4 @@
-/** The commands' side of the gate in `lib/mesos/workloads/deployment/format-gate.ts`. */
+/** The commands' side of the gate in `lib/deployment/format-gate.ts`. */
 import {
   FORMAT,
   MIGRATION_VARIABLE,

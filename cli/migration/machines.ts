@@ -27,7 +27,7 @@ import { announced, onAll, runAsRoot, runScript } from "./scripts";
 /** Scripts that correct the notes of an old host, so that the removal of Docker or of the node spares what belongs to its owner. */
 const HOST_CORRECTIONS = [
   "bin/prepare-removal",
-  "../../lib/machine/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
+  "../../machines/rootfs/host/opt/cdktf-mesos/bin/correct-inventory",
   "bin/spare-docker",
 ].map((file) => join(__dirname, file));
 

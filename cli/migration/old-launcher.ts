@@ -1,8 +1,8 @@
 /** Answers requests by the scripts of a launcher of an earlier release. It knows only those of the commands that work before a migration. */
-import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/requests";
-import { withFormerFields } from "../../lib/contracts/requests/former-names";
-import type { BackupCommand } from "../../lib/contracts/requests/reports";
-import type { ReplicaStatus } from "../../lib/contracts/requests/status";
+import type { ParamsOf, RequestName, ResultOf } from "../../machines/protocol/requests";
+import { withFormerFields } from "../../machines/protocol/requests/former-names";
+import type { BackupCommand } from "../../machines/protocol/requests/reports";
+import type { ReplicaStatus } from "../../machines/protocol/requests/status";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { hasNoLauncher } from "../../client/cluster/launcher/entry-point";
 import type { Ask } from "../../client/cluster/launcher/masters";

@@ -1,5 +1,6 @@
 /** The commands of a destroy for masters of the formats 1 to 6. They do nothing on one that was replaced, or never got a launcher. */
-import type { Owner, Successor } from "../../lib/contracts/requests/deploys";
+import type { Owner } from "../../lib/contracts/owner";
+import type { Successor } from "../../machines/protocol/requests/deploys";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 /** Runs the first of some entry points that the master has. */

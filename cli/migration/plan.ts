@@ -1,7 +1,7 @@
 /** The plan for one cluster: a pure function of what it has stored, and of the new program. */
 import { dataLosses, lossText, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 import { databaseOf } from "../../lib/contracts/database-images";
-import { refuseVersions, versionChanges } from "../../lib/contracts/database-versions";
+import { refuseVersions, versionChanges } from "../../machines/protocol/database-versions";
 import { liveData, refuseUnset } from "../../client/cluster/data-guard";
 import { type ContainerData, containerData, type Copy } from "./container-data";
 import { graceIn, imageIn, memoryIn, dataIn } from "./definitions";

@@ -7,7 +7,7 @@ import { type DataMount, recordedServices, type ServiceData } from "../../lib/co
 import { IMAGE_VOLUMES_PATH, type TaskInfo } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
 import type { TaskSummary } from "../../lib/contracts/summary-format";
-import { taskInfo } from "../../lib/contracts/task-info";
+import { taskInfo } from "../../machines/protocol/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { clusterSummaries, stepInput } from "../../client/stacks/template";
 import { resourcesOf, UNKNOWN } from "../deploy/summary/changes";

@@ -2,7 +2,7 @@
 import type { Amendment } from "../../lib/contracts/amendment-format";
 import { LABELS, type TaskInfo, type Variable } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
-import { isTag, type Pin, tagKey } from "../../lib/contracts/pin-format";
+import { isTag, type Pin, tagKey } from "../../machines/protocol/pin-format";
 import type { Scale } from "../../lib/contracts/scale-format";
 import { parsed } from "../../lib/contracts/attempt";
 import { imageIn, labelIn, variablesIn, OLD_LABELS } from "./definitions";

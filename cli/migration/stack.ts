@@ -24,7 +24,7 @@ import {
   withUnstarted,
 } from "./stack-parts";
 import { instancesIn, storedState } from "./state";
-import { Builder } from "../../client/cluster/steps/builder";
+import { Builder } from "../../client/cluster/provisioners/builder";
 
 /** The work with Terraform on one stack. */
 export class Stack {

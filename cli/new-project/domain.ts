@@ -1,6 +1,6 @@
 /** The checks and the advice for `new --domain`. */
 import { isIPv4 } from "node:net";
-import { hasPublicName } from "../../lib/mesos/workloads/task-properties/task-route";
+import { hasPublicName } from "../../lib/task/properties/task-route";
 import type { Inspection } from "../../lib/compose/inspection";
 import type { ClusterPlan } from "./cluster-plan";
 import { routeLines } from "./compose-program";

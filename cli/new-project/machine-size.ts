@@ -3,8 +3,8 @@ import { Construct } from "constructs";
 import { type Costs, costsIn } from "../../lib/guard/costs";
 import { ITEMS, priceTable } from "../../lib/guard/prices";
 import { instanceSize, type MachineSize } from "../../lib/machine/instance-type";
-import { masterResourcesOf } from "../../lib/mesos/cluster/common/agent-size";
-import { EXECUTOR, thousandths } from "../../lib/mesos/workloads/placement/demand";
+import { masterResourcesOf } from "../../lib/cluster/common/agent-size";
+import { EXECUTOR, thousandths } from "../../lib/task/placement/demand";
 import type { InspectedService } from "../../lib/compose/inspection";
 import type { Workload } from "./cluster-plan";
 

@@ -8,7 +8,10 @@ import { readJson, type Versions, writeJson } from "./json-file";
 export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
 
 /** The folders of the commands, which are published as sources. */
-export const COMMAND_FOLDERS = ["tools", "cli", "client", "simulation"];
+export const COMMAND_FOLDERS = ["tools", "cli", "client", "simulation", "machines/protocol"];
+
+/** The files that constructs send to machines as they are. */
+export const SCRIPT_FOLDERS = ["machines/rootfs", "machines/scripts"];
 
 /** Keys of package.json that are only for this repository. */
 const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
@@ -29,15 +32,16 @@ interface Manifest {
  */
 export function stageLibrary(repository: string, stage: string): void {
   stageSources(repository, stage);
-  execFileSync(process.execPath, [join(repository, "machines/bundle.js"), join(stage, "lib/mesos/launcher")]);
+  copyFolders(repository, stage, SCRIPT_FOLDERS);
+  execFileSync(process.execPath, [join(repository, "machines/bundle.js"), join(stage, "machines/bundles")]);
 }
 
-/** The same without the programs of machines, which is enough for jsii. */
+/** The same without the files of machines, which is enough for jsii. */
 export function stageSources(repository: string, stage: string): void {
   rmSync(stage, { recursive: true, force: true });
   mkdirSync(stage, { recursive: true });
   for (const name of DOCUMENTS) cpSync(join(repository, name), join(stage, name));
-  cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true, filter: isPublished });
+  copyFolders(repository, stage, ["lib"]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
   writeFileSync(join(stage, "package.json"), libraryManifest(manifest));
   // npm packs a bundled package only from the library's own node_modules, and not through a link.
@@ -51,9 +55,7 @@ export function stageSources(repository: string, stage: string): void {
  * languages are made without them.
  */
 export function addCommands(repository: string, stage: string): void {
-  // npm packs no links, and one script is a link to that of the library.
-  const options = { recursive: true, dereference: true, filter: isPublished };
-  for (const folder of COMMAND_FOLDERS) cpSync(join(repository, folder), join(stage, folder), options);
+  copyFolders(repository, stage, COMMAND_FOLDERS);
   const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
   const file = join(stage, "package.json");
   writeJson(file, { ...readJson<object>(file), bin, dependencies });
@@ -72,6 +74,12 @@ export function libraryManifest(text: string): string {
   const manifest = { ...own, bin: undefined, dependencies: Object.fromEntries(bundled) };
   const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
   return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
+}
+
+function copyFolders(repository: string, stage: string, folders: readonly string[]): void {
+  // npm packs no links, and one script of the commands is a link to that of machines.
+  const options = { recursive: true, dereference: true, filter: isPublished };
+  for (const folder of folders) cpSync(join(repository, folder), join(stage, folder), options);
 }
 
 function isPublished(source: string): boolean {

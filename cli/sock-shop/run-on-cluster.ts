@@ -1,4 +1,4 @@
-import type { RunEvent } from "../../lib/contracts/requests/run-once";
+import type { RunEvent } from "../../machines/protocol/requests/run-once";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { launchingMaster, oneOffDefinition, runOnce, statusText } from "../../client/cluster/run-once";
 import { progress, warn } from "../../client/terminal/print";

@@ -16,10 +16,10 @@ import {
   type VersionChange,
   versionChanges,
   versionWarnings,
-} from "../../lib/contracts/database-versions";
+} from "../../machines/protocol/database-versions";
 import { isManifestOf, latestManifests, type Manifest } from "../../lib/contracts/manifest-format";
-import type { ParamsOf, RequestName, ResultOf } from "../../lib/contracts/requests";
-import type { Owner } from "../../lib/contracts/requests/deploys";
+import type { ParamsOf, RequestName, ResultOf } from "../../machines/protocol/requests";
+import type { Owner } from "../../lib/contracts/owner";
 import type { VolumeSpec } from "../../lib/contracts/task-spec";
 
 /** Sends a request to all masters of a cluster, and returns the results of those that have one. */

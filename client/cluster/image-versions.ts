@@ -1,4 +1,4 @@
-import type { KnownImages } from "../../lib/contracts/requests/reports";
+import type { KnownImages } from "../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
 import { askEach } from "./launcher";

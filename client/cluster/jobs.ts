@@ -1,4 +1,4 @@
-import type { JobRun, JobState } from "../../lib/contracts/requests/status";
+import type { JobRun, JobState } from "../../machines/protocol/requests/status";
 import { COMMAND } from "../terminal/print";
 import { localTime } from "../terminal/past-time";
 import { textTable } from "../terminal/text";

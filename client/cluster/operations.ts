@@ -1,6 +1,6 @@
 /** Lets commands know of each other. `machines/launcher/operations/conflicts.ts` decides which can run at the same time. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Cause, Operation } from "../../lib/contracts/requests/operations";
+import type { Cause, Operation } from "../../machines/protocol/requests/operations";
 import { currentOperation } from "../system/current-operation";
 import { progress } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";

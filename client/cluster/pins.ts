@@ -1,6 +1,6 @@
 /** The digests at which services and jobs keep their tags. */
-import { PINS_VARIABLE } from "../../lib/contracts/deploy-steps";
-import { type ListedPin, pinWord } from "../../lib/contracts/pin-format";
+import { PINS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
+import { type ListedPin, pinWord } from "../../machines/protocol/pin-format";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
 import { askEach } from "./launcher";

@@ -1,5 +1,5 @@
-import { stoppedRemark } from "../../lib/contracts/requests/operations";
-import type { ReplicaStatus, TaskStatus } from "../../lib/contracts/requests/status";
+import { stoppedRemark } from "../../machines/protocol/requests/operations";
+import type { ReplicaStatus, TaskStatus } from "../../machines/protocol/requests/status";
 import { COMMAND } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";

@@ -1,4 +1,4 @@
-import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../lib/contracts/requests/run-once";
+import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../machines/protocol/requests/run-once";
 import { warn } from "../terminal/print";
 import { VISITS_LABEL } from "../../lib/contracts/policy-format";
 import type { DeployedCluster } from "./deployed-cluster";

@@ -1,4 +1,4 @@
-import type { WaitEvent } from "../../lib/contracts/requests/waits";
+import type { WaitEvent } from "../../machines/protocol/requests/waits";
 import { print, progress, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askAny, mastersOf } from "./launcher";

@@ -1,5 +1,5 @@
 /** The digests of tags as versions, for `images` and `rollback`. */
-import type { ListedPin } from "../../lib/contracts/pin-format";
+import type { ListedPin } from "../../machines/protocol/pin-format";
 import type { FolderImage, ImageVersion } from "./image-versions";
 import { shortDigest } from "./pins";
 import { fullName } from "./service-names";

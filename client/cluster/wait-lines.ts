@@ -1,5 +1,5 @@
 /** Plain words for the events of the launcher's waits. */
-import type { ReplicaState, RunEvent, WaitEvent } from "../../lib/contracts/requests/waits";
+import type { ReplicaState, RunEvent, WaitEvent } from "../../machines/protocol/requests/waits";
 
 /** Without a step, a replica runs or waits for others. */
 export const REPLICA_STEPS: Readonly<Partial<Record<ReplicaState, string>>> = {

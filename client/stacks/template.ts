@@ -1,5 +1,5 @@
-import { type Step, STEP_VARIABLE, stepEnvironment, stepIn } from "../../lib/contracts/step-format";
-import type { StepInputs, StepName } from "../../lib/contracts/step-inputs";
+import { type Step, STEP_VARIABLE, stepEnvironment, stepIn } from "../../lib/contracts/provisioner-format";
+import type { StepInputs, StepName } from "../../lib/contracts/provisioner-inputs";
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import { labelledBlocks } from "../../lib/contracts/blocks";
 import { METADATA_KEY, type ResourceMetadata } from "../../lib/contracts/resource-metadata";

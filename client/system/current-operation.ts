@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Operation, OPERATION_VARIABLE } from "../../lib/contracts/requests/operations";
+import { type Operation, OPERATION_VARIABLE } from "../../machines/protocol/requests/operations";
 
 /** The operation whose work this process is doing; see `operating`. */
 export const currentOperation: AsyncLocalStorage<Operation> = new AsyncLocalStorage();

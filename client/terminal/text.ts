@@ -1,4 +1,4 @@
-import { withoutEscapes } from "../../lib/contracts/escapes";
+import { withoutEscapes } from "../../machines/protocol/escapes";
 
 /** One line of foreign text, without anything that could control a terminal or change the direction of writing. */
 export function printable(line: string): string {

@@ -1,4 +1,4 @@
-import { eventIn, type StepEvent } from "../../lib/contracts/step-events";
+import { eventIn, type StepEvent } from "../../machines/protocol/provisioner-events";
 import { printable } from "../terminal/text";
 
 /** An action on a resource, as a plan names it. */

@@ -1,6 +1,6 @@
 import type { Plan } from "./plan";
 
-/** Machines on AWS, and the resources of `lib/mesos/cluster/hosts/host-removal.ts`, which clean hosts of your own. */
+/** Machines on AWS, and the resources of `lib/cluster/hosts/host-removal.ts`, which clean hosts of your own. */
 const MACHINE = /^aws_instance\.|^terraform_data\.[\w-]*(?:Agent|Master\d)Removal_/;
 
 /**

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { totalmem } from "node:os";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
-import { OPERATION_VARIABLE } from "../../lib/contracts/requests/operations";
+import { OPERATION_VARIABLE } from "../../machines/protocol/requests/operations";
 import { dataEnvironment } from "../stacks/data-folder";
 import { useFolderFor } from "../stacks/folder-lock";
 import { operationId } from "../system/current-operation";

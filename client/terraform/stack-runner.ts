@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { BUILDS_VARIABLE } from "../../lib/contracts/deploy-steps";
-import { EVENTS_VARIABLE } from "../../lib/contracts/step-events";
+import { BUILDS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
+import { EVENTS_VARIABLE } from "../../machines/protocol/provisioner-events";
 import { ownPrompt } from "../ssh-keys/hold-key";
 import { synthesizeOnce } from "../stacks/current-stacks";
 import { isInitialized } from "../stacks/data-folder";

@@ -118,9 +118,7 @@ function declareTasks(directory: string, count: number): void {
     cluster, taskName: "task-" + index, image: "weaveworksdemos/payment:0.4.3", command: ["/app", "-port=80"],
     cpus: 0.05, memoryMiB: 32, startTimeoutSec: variables.taskTimeoutSec,
   }).taskName) }`;
-  const changed = code
-    .replace(stackImport, 'import { MesosTask } from "../mesos/workloads/mesos-task";')
-    .replace(shop, tasks);
+  const changed = code.replace(stackImport, 'import { MesosTask } from "../index";').replace(shop, tasks);
   writeFileSync(file, changed);
 }
 

@@ -17,7 +17,7 @@ export const AGENT = "10.0.0.5";
 export const OTHER_AGENT = "10.0.0.6";
 export const OWNERS_MACHINE = "10.0.0.99";
 
-const ROOTFS = join(__dirname, "../../lib/machine/rootfs");
+const ROOTFS = join(__dirname, "../../machines/rootfs");
 export const NETWORKS = "/var/lib/mesos/agent/isolators/network/cni";
 
 /** Accepts no connection, as the kernel completes them itself. It echoes UDP at the first port. */

@@ -19,7 +19,7 @@ const library = join(REPOSITORY, "dist/package");
 stageLibrary(REPOSITORY, library);
 compileLibrary(library);
 addCommands(REPOSITORY, library);
-for (const name of ["lib", ...COMMAND_FOLDERS, ".jsii", "package.json"]) {
+for (const name of ["lib", "machines", ...COMMAND_FOLDERS, ".jsii", "package.json"]) {
   rmSync(join(REPOSITORY, name), { recursive: true, force: true });
   cpSync(join(library, name), join(REPOSITORY, name), { recursive: true });
 }

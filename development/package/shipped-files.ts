@@ -1,29 +1,16 @@
 import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND_FOLDERS } from "../../cli/new-project/stage";
+import { COMMAND_FOLDERS, SCRIPT_FOLDERS } from "../../cli/new-project/stage";
 import { readManifest } from "./manifest";
-
-/**
- * Makes sure that every script of the library is executable in the installed package, because machines run them.
- *
- * @param source folder of the library's sources
- * @param installed the same folder of the installed package
- * @throws Error when one is missing or not executable
- */
-export function checkScripts(source: string, installed: string): void {
-  const scripts = filesBelow(source).filter((path) => /(?:^|\/)bin\/[^/]+$/.test(path));
-  if (scripts.length === 0) throw new Error(`${JSON.stringify(source)} holds no scripts in a directory bin`);
-  for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
-}
 
 /** Makes sure that a project has the whole package, with its commands and with what only a build puts there. */
 export function checkInstalled(repository: string, project: string): void {
   const installed = join(project, "node_modules/cdktf-mesos");
-  checkScripts(join(repository, "lib"), join(installed, "lib"));
-  for (const folder of COMMAND_FOLDERS) checkWhole(join(repository, folder), join(installed, folder));
+  for (const folder of [...SCRIPT_FOLDERS, ...COMMAND_FOLDERS])
+    checkWhole(join(repository, folder), join(installed, folder));
   for (const name of Object.keys(readManifest(repository).bin ?? {}))
     accessSync(join(project, "node_modules/.bin", name), constants.X_OK);
-  accessSync(join(installed, "lib/mesos/launcher/launcher.js"));
+  accessSync(join(installed, "machines/bundles/launcher/launcher.js"));
   accessSync(join(installed, "node_modules/yaml/dist/index.js"));
   accessSync(join(installed, "node_modules/pako/dist/pako.cjs.js"));
 }

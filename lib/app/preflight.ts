@@ -1,6 +1,6 @@
 import type { TerraformResource, TerraformStack } from "cdktf";
-import { waitFor } from "../mesos/ssh/private-key";
-import { localStep } from "../mesos/ssh/step";
+import { waitFor } from "../ssh/private-key";
+import { localStep } from "../ssh/provisioner";
 import { TerraformData } from "../private/terraform-data";
 import { withMetadata } from "../private/with-metadata";
 

@@ -1,9 +1,9 @@
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
-import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import { Volume } from "../mesos/cluster/volume";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
+import type { HostCluster } from "../cluster/hosts/host-cluster";
+import { Volume } from "../cluster/volume";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { MesosCluster } from "../cluster/aws/mesos-cluster";
+import { TaskSecret } from "../task/properties/task-secret";
 import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";
 import { addHistoryVolume, DEFAULT_HISTORY_GIB } from "../monitoring/history";
 import { openMailPort } from "../monitoring/alertmanager-config";

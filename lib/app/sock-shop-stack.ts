@@ -4,12 +4,12 @@ import type { Construct } from "constructs";
 import { FOR_SCRIPTS } from "../contracts/terraform-names";
 import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
-import { masterResourcesOf } from "../mesos/cluster/common/agent-size";
-import { Volume } from "../mesos/cluster/volume";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { hasOwnLogin, type MesosHost } from "../mesos/ssh/mesos-host";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { masterResourcesOf } from "../cluster/common/agent-size";
+import { Volume } from "../cluster/volume";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { MesosCluster } from "../cluster/aws/mesos-cluster";
+import { hasOwnLogin, type MesosHost } from "../ssh/mesos-host";
+import type { IVolume } from "../task/volumes/volume";
 import { keepValue } from "../private/kept-value";
 import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { ownProps } from "../private/checked-props";
@@ -29,7 +29,7 @@ import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
-import { UrlsOutput } from "../mesos/workloads/deployment/urls";
+import { UrlsOutput } from "../deployment/urls";
 
 /** The stack `sock-shop`: the services, on the cluster that the stack `mesos` creates. */
 export class SockShopStack extends TerraformStack {

@@ -1,7 +1,7 @@
 import { TerraformOutput, type TerraformStack, Token } from "cdktf";
-import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import type { RouterOptions } from "../mesos/node/router-options";
+import type { HostCluster } from "../cluster/hosts/host-cluster";
+import type { MesosCluster } from "../cluster/aws/mesos-cluster";
+import type { RouterOptions } from "../machine/setup/router-options";
 import type { JumpHost } from "./settings/context-objects";
 import { hasMonitoring, type Settings } from "./settings/settings";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";

@@ -1,7 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import type { Protection } from "../mesos/workloads/task-properties/protection-options";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { Protection } from "../task/properties/protection-options";
+import type { IVolume } from "../task/volumes/volume";
 import type { ComposeServiceOptions } from "./planning/compose-service-options";
 
 /** Properties for `ComposeApplication`. */

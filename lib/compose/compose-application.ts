@@ -1,22 +1,22 @@
 import { Annotations } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
-import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../mesos/workloads/mesos-task";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { Launcher } from "../deployment/launcher";
+import { MesosJob } from "../workloads/jobs/mesos-job";
+import { MesosTask } from "../workloads/mesos-task";
+import type { IVolume } from "../task/volumes/volume";
 import { checkedProps } from "../private/checked-props";
 import { plural } from "../contracts/plural";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type Declaration, declareApplication } from "./declaration";
-import { DataRecord } from "../mesos/workloads/image-volumes/data-record";
+import { DataRecord } from "../workloads/image-volumes/data-record";
 import { keepVariables } from "./live-rules/kept-variables";
 import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level, printable } from "./reading/findings";
 import { OutlineComment } from "./service-outline";
-import { byProminence, firstUrl } from "../mesos/workloads/deployment/urls";
+import { byProminence, firstUrl } from "../deployment/urls";
 import { keepApplicationName, keepPath } from "../private/rename-guard";
 
 /**

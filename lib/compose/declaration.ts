@@ -1,17 +1,17 @@
 /** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
 import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
-import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
-import { ApplicationUpdate } from "../mesos/workloads/deployment/application-update";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
-import type { FileService } from "../mesos/workloads/exposure/ways";
-import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { MesosJob } from "../workloads/jobs/mesos-job";
+import type { MesosJobProps } from "../workloads/jobs/mesos-job-props";
+import { ApplicationUpdate } from "../deployment/application-update";
+import { Launcher } from "../deployment/launcher";
+import type { FileService } from "../task/exposure/ways";
+import { MesosTask } from "../workloads/mesos-task";
 import type { Origin } from "../contracts/policy-format";
-import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
-import { TASK_RULES, type TaskRule } from "../mesos/workloads/task-properties/task-rules";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import type { MesosTaskProps } from "../task/properties/mesos-task-props";
+import { TASK_RULES, type TaskRule } from "../task/properties/task-rules";
+import type { IVolume } from "../task/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { volumeOf } from "./default-volume";
@@ -22,7 +22,7 @@ import { ownProxyIn } from "./ports/served-ports";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
 import { serviceProps } from "./service-props";
-import { VolumeUpload } from "../mesos/workloads/volumes/uploads/volume-upload";
+import { VolumeUpload } from "../task/volumes/uploads/volume-upload";
 import { sha256 } from "../contracts/hash";
 
 /** The constructs of an application. */

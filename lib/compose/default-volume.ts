@@ -1,10 +1,10 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
-import type { IVolume, VolumeProps } from "../mesos/workloads/volumes/volume";
-import type { VolumeAgent } from "../mesos/workloads/volumes/volume-agent";
-import { VOLUME_GIB, Volumes } from "../mesos/workloads/volumes/volumes";
+import { Launcher } from "../deployment/launcher";
+import type { IVolume, VolumeProps } from "../task/volumes/volume";
+import type { VolumeAgent } from "../task/volumes/volume-agent";
+import { VOLUME_GIB, Volumes } from "../task/volumes/volumes";
 import type { ComposeApplicationProps } from "./compose-application-props";
 
 /**

@@ -1,13 +1,13 @@
 /** Tells what would become of a Compose file, without a project. The commands `compose` and `new` use it. */
 import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import { neededMiB } from "../mesos/workloads/task-properties/image-memory";
+import { HostCluster } from "../cluster/hosts/host-cluster";
+import { neededMiB } from "../task/properties/image-memory";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication } from "./declaration";
-import { VOLUME_GIB } from "../mesos/workloads/volumes/volumes";
+import { VOLUME_GIB } from "../task/volumes/volumes";
 import { differencesIn, type FoundDifference } from "./difference-signs";
 import { knownMounts } from "./planning/image-volumes";
 import { reportMailServers } from "./planning/local-urls";

@@ -1,6 +1,6 @@
 /** A service starts, is checked, restarts and is updated as under Docker. */
-import { CONTAINER, SPEC } from "../mesos/workloads/task-properties/task-rules";
-import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
+import { CONTAINER, SPEC } from "../task/properties/task-rules";
+import { UpdateStrategy } from "../task/properties/update-strategy";
 import { restartLimitOf } from "./planning/order";
 import type { PlannedService } from "./planning/plan";
 import { leastReservations } from "./planning/resources";

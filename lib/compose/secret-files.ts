@@ -4,7 +4,7 @@ import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { writeAtSynth } from "../private/synth-output";
 import { shortHash } from "../contracts/short-hash";
-import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
+import { TaskSecret } from "../task/properties/task-secret";
 import { sha256 } from "../contracts/hash";
 import type { PlannedService } from "./planning/plan";
 import type { ComposeService } from "./planning/service";

@@ -1,6 +1,6 @@
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { Launcher } from "../deployment/launcher";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type PlannedService, taskNameOf } from "./planning/plan";
 import type { ReadProject } from "./reading/project";

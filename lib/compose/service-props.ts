@@ -1,10 +1,10 @@
 import type { ImageVolumeRules } from "../contracts/container-spec";
-import { CONTAINER, SPEC } from "../mesos/workloads/task-properties/task-rules";
-import { TRAITS } from "../mesos/workloads/task-definitions/task-spec";
-import { TaskFile } from "../mesos/workloads/task-properties/task-file";
-import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
-import { storeMount, storeRules } from "../mesos/workloads/image-volumes/store";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { CONTAINER, SPEC } from "../task/properties/task-rules";
+import { TRAITS } from "../task/definition/render-spec";
+import { TaskFile } from "../task/properties/task-file";
+import type { TaskVolume } from "../task/properties/task-volume";
+import { storeMount, storeRules } from "../workloads/image-volumes/store";
+import type { IVolume } from "../task/volumes/volume";
 import { withDockerLifecycle } from "./lifecycle";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { PlannedFile } from "./planning/contents";

@@ -1,5 +1,5 @@
 /** The cluster's records of what belongs to each stack. They outlive the stack's Terraform state. */
-import type { Kind, Owner } from "./requests/deploys";
+import type { Kind, Owner } from "./owner";
 
 /** A stack's claim on a service or a job. The masters keep it. */
 export interface Claim extends Owner {

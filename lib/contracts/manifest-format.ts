@@ -1,7 +1,7 @@
 /** The masters keep a manifest for each stack. So the guard on data knows removed tasks, those of other stacks, and those of a lost state. */
 import { isNamesake } from "./claims";
 import type { ServiceData } from "./data-losses";
-import type { Owner } from "./requests/deploys";
+import type { Owner } from "./owner";
 
 /** The beginning of the name under which a replaced master hands a manifest over. */
 export const MANIFEST_PREFIX = "manifest.";

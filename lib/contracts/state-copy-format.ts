@@ -1,4 +1,4 @@
-import type { MachineAccess } from "./step-access";
+import type { MachineAccess } from "./provisioner-access";
 
 /** Name of the file with `StateCopySettings` in the folder of a stack whose state the masters keep. */
 export const STATE_COPY_FILE = "state-copy.json";

@@ -2,7 +2,7 @@
 import { TerraformStack } from "cdktf";
 import { visitorsOf, type Way, withIngress } from "../contracts/exposure";
 import { isEveryone } from "../contracts/exposure-text";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { Launcher } from "../deployment/launcher";
 import { configurationOf, resolve } from "./configuration";
 import { ADMIN_PORTS, networksOf } from "./open-ports";
 

@@ -1,6 +1,6 @@
 import type { IConstruct } from "constructs";
-import { StatementEffect, type TaskRoleStatement } from "../mesos/workloads/roles/policy-statement";
-import { TaskRole } from "../mesos/workloads/roles/task-role";
+import { StatementEffect, type TaskRoleStatement } from "../workloads/roles/policy-statement";
+import { TaskRole } from "../workloads/roles/task-role";
 
 const ADMINISTRATOR_POLICY = /:aws:policy\/(?:AdministratorAccess|IAMFullAccess)$/;
 

@@ -1,11 +1,11 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import type { ArtifactRoute } from "../contracts/artifact-route";
-import type { NodeArtifacts } from "../mesos/node/node-artifacts";
-import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { NodeArtifacts } from "../machine/setup/machine-artifacts";
+import { MesosCluster } from "../cluster/aws/mesos-cluster";
+import { HostCluster } from "../cluster/hosts/host-cluster";
+import { MesosJob } from "../workloads/jobs/mesos-job";
+import { MesosTask } from "../workloads/mesos-task";
 
 /**
  * Finds artifacts and images without a fixed version in the properties of a construct.

@@ -1,6 +1,6 @@
-import type { ClusterAccess } from "../mesos/workloads/task-properties/protection-options";
-import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
-import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
+import type { ClusterAccess } from "../task/properties/protection-options";
+import type { TaskLink } from "../task/properties/task-link";
+import type { TaskSecret } from "../task/properties/task-secret";
 
 /** Where alerts are sent. Each channel gets every message. The URLs are secrets, because anyone who knows one can post to it. */
 export interface AlertOptions {

@@ -1,4 +1,4 @@
-import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
+import type { TaskSecret } from "../task/properties/task-secret";
 import {
   type AlertOptions,
   DEFAULT_MAIL_PORT,
@@ -7,7 +7,7 @@ import {
   type UrlChannel,
 } from "./alert-options";
 import { HEARTBEAT } from "../contracts/monitoring-names";
-import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
+import type { MesosCluster } from "../cluster/aws/mesos-cluster";
 
 /** Port at which a mail server speaks TLS from the start, and so offers no STARTTLS. */
 const IMPLICIT_TLS_PORT = 465;

@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
-import { Volumes } from "../mesos/workloads/volumes/volumes";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { Launcher } from "../deployment/launcher";
+import type { IVolume } from "../task/volumes/volume";
+import { Volumes } from "../task/volumes/volumes";
 import type { MonitoringProps } from "./monitoring-props";
 import { validateFlag } from "../private/value-checks";
 

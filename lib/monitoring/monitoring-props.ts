@@ -1,7 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { TaskRoute } from "../task/properties/task-route";
+import type { IVolume } from "../task/volumes/volume";
 import type { AlertOptions } from "./alert-options";
 
 /** Options for monitoring, of your own tasks or of Sock Shop. */

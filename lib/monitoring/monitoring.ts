@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { Annotations, Aspects, dependable, type TerraformResource, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { MesosTask } from "../mesos/workloads/mesos-task";
-import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { MesosCluster } from "../cluster/aws/mesos-cluster";
+import { MesosTask } from "../workloads/mesos-task";
+import { leastReplicas } from "../task/properties/task-autoscaling";
 import { ownProps, checkedProps } from "../private/checked-props";
 import type { AlertOptions } from "./alert-options";
 import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
@@ -25,7 +25,7 @@ import { checkSecrets, validateAlerts } from "./validate-alerts";
 import { validateCharts, validatePageRoute } from "./validate-page";
 import { fitSize, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { Launcher } from "../deployment/launcher";
 import { validateWholeNumber } from "../private/value-checks";
 import { validateRegistry } from "../private/docker-image";
 

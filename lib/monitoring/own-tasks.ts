@@ -1,14 +1,13 @@
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { machineText } from "../machine/machine-text";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
-import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+import { Launcher } from "../deployment/launcher";
+import type { MesosTaskProps } from "../task/properties/mesos-task-props";
 import { METRICS_PORT } from "../contracts/ports";
 import { TASK_DOMAIN } from "../contracts/task-domain";
-import { HealthCheck } from "../mesos/workloads/task-properties/health-check";
-import { ClusterAccess } from "../mesos/workloads/task-properties/protection-options";
-import { PortProtocol } from "../mesos/workloads/task-properties/published-port";
-import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
+import { HealthCheck } from "../task/properties/health-check";
+import { ClusterAccess } from "../task/properties/protection-options";
+import { PortProtocol } from "../task/properties/published-port";
+import type { TaskLink } from "../task/properties/task-link";
 import type { AlertOptions } from "./alert-options";
 import { alertmanagerConfig, channelSecrets, NTFY_QUERY } from "./alertmanager-config";
 import { DEFAULT_HISTORY_GIB } from "./history";
@@ -23,6 +22,7 @@ import {
   PROMETHEUS_PORT,
   STANDBY_TASK,
 } from "../contracts/monitoring-names";
+import { scriptPath } from "../machine/programs";
 import { prometheusConfig } from "./scrape-config";
 import { rules } from "./rules/rules";
 import type { WatchedTask } from "./watched-tasks";
@@ -170,7 +170,7 @@ export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
     shellCommand: shippedText("start/alertmanager"),
     environment: {
       CONFIG: JSON.stringify(alertmanagerConfig(options)),
-      MESSAGES: machineText(join(__dirname, "messages.tmpl")),
+      MESSAGES: machineText(scriptPath("monitoring/messages.tmpl")),
       SECRETS: secrets.map(([channel]) => channel).join(" "),
       PEERS: `${ALERTS_TASK}.${TASK_DOMAIN}:${GOSSIP_PORT}`,
       NTFY_QUERY,
@@ -185,7 +185,7 @@ export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
 
 /** A script or a file of the page, without comments and indentation: it travels in the definition of a task, whose size is limited. */
 function shippedText(file: string): string {
-  const lines = machineText(join(__dirname, file)).split("\n");
+  const lines = machineText(scriptPath(`monitoring/${file}`)).split("\n");
   return lines
     .map((line) => line.trim())
     .filter((line) => line !== "" && !COMMENT.test(line))
@@ -194,6 +194,8 @@ function shippedText(file: string): string {
 
 /** The files of the page by their paths, sorted. Its scripts query Prometheus, which serves them. Any change restarts Prometheus. */
 function pageFiles(): Record<string, string> {
-  const names = readdirSync(join(__dirname, "page")).filter((name) => /^\w+\.(?:html|css|mjs)$/.test(name));
+  const names = readdirSync(scriptPath("monitoring/page")).filter((name) =>
+    /^\w+\.(?:html|css|mjs)$/.test(name),
+  );
   return Object.fromEntries(names.sort().map((name) => [`page/${name}`, shippedText(`page/${name}`)]));
 }

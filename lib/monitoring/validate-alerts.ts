@@ -1,7 +1,7 @@
 import { TerraformLocal, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { TaskSecret, validateTaskSecret } from "../mesos/workloads/task-properties/task-secret";
+import { TaskSecret, validateTaskSecret } from "../task/properties/task-secret";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
 import { type AlertOptions, channelVariable, type MailOptions, URL_CHANNELS } from "./alert-options";
 import { TerraformData } from "../private/terraform-data";

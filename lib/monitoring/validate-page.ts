@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import type { MonitoringChart } from "./monitoring-props";
-import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
+import type { TaskRoute } from "../task/properties/task-route";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
 
 /** All charts together are part of one environment variable, whose size Linux limits. */

@@ -1,7 +1,7 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { deterministicGzip } from "../machine/cloud-config";
-import { validateTaskName } from "../mesos/workloads/task-properties/text-checks";
+import { validateTaskName } from "../task/properties/text-checks";
 import { shellWord } from "../contracts/shell-word";
 import type { MonitoredTask } from "./monitoring-props";
 import type { OwnTask } from "./own-tasks";

@@ -1,5 +1,5 @@
-import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
-import type { TaskSettings } from "../mesos/workloads/task-properties/task-rules";
+import { leastReplicas } from "../task/properties/task-autoscaling";
+import type { TaskSettings } from "../task/properties/task-rules";
 import type { MonitoredTask } from "./monitoring-props";
 
 /** A task with all that the rules need to know about it. */

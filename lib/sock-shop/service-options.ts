@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { ClusterAccess } from "../mesos/workloads/task-properties/protection-options";
-import type { TaskAutoscaling } from "../mesos/workloads/task-properties/task-autoscaling";
-import type { ITaskRole } from "../mesos/workloads/task-properties/i-task-role";
-import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
-import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
+import type { ClusterAccess } from "../task/properties/protection-options";
+import type { TaskAutoscaling } from "../task/properties/task-autoscaling";
+import type { ITaskRole } from "../task/properties/i-task-role";
+import type { TaskLink } from "../task/properties/task-link";
+import type { TaskSecret } from "../task/properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "./services";
 
 /** Settings for one service of Sock Shop. By default a service runs as its authors built it. */

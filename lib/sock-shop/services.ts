@@ -1,7 +1,7 @@
-import { HealthCheck, type HealthCheckOptions } from "../mesos/workloads/task-properties/health-check";
+import { HealthCheck, type HealthCheckOptions } from "../task/properties/health-check";
 import { TASK_DOMAIN } from "../contracts/task-domain";
-import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
-import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+import { UpdateStrategy } from "../task/properties/update-strategy";
+import type { MesosTaskProps } from "../task/properties/mesos-task-props";
 
 /** Properties of a task that the shop chooses, not the service. */
 type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread" | "volumes" | "routes";

@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { TaskRoute } from "../task/properties/task-route";
 import { validateKind } from "../private/property-kinds";
 import type { SockShopServiceOptions } from "./service-options";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { Launcher } from "../deployment/launcher";
 
 /** The service that gets the routes, and the one that they replace. */
 export const [FRONT_END, EDGE_ROUTER] = ["front-end", "edge-router"] as const;

@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { HostCluster } from "../cluster/hosts/host-cluster";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { MesosCluster } from "../cluster/aws/mesos-cluster";
+import { Launcher } from "../deployment/launcher";
+import type { IVolume } from "../task/volumes/volume";
 import { SESSION_DB, SOCK_SHOP_SERVICES } from "./services";
 import type { SockShopServiceOptions } from "./service-options";
 

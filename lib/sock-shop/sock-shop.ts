@@ -1,12 +1,12 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
-import { MesosTask } from "../mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import { MesosTask } from "../workloads/mesos-task";
+import type { MesosTaskProps } from "../task/properties/mesos-task-props";
 import { ROUTER_PORTS } from "../contracts/ports";
-import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
-import type { IVolume } from "../mesos/workloads/volumes/volume";
+import type { TaskRoute } from "../task/properties/task-route";
+import type { IVolume } from "../task/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateKind } from "../private/property-kinds";
@@ -16,7 +16,7 @@ import { imageName, keepingSessions, SESSION_DB, SOCK_SHOP_SERVICES, type SockSh
 import { type SockShopServiceOptions, validateServices } from "./service-options";
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
-import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { Launcher } from "../deployment/launcher";
 import { validateWholeNumber } from "../private/value-checks";
 import { validateRegistry } from "../private/docker-image";
 

@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { withEventTexts } from "../../lib/contracts/step-events";
+import { withEventTexts } from "../../machines/protocol/provisioner-events";
 import type { Interrupt } from "../../client/terminal/interrupt";
 import type { CommandRun } from "./command-run";
 import type { SimulatedProject } from "./simulated-project";

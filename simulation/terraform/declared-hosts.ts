@@ -1,4 +1,4 @@
-import { machinesIn, stepIn } from "../../lib/contracts/step-format";
+import { machinesIn, stepIn } from "../../lib/contracts/provisioner-format";
 import { type Block, blocksOf, listOf, resourcesOf, type Template } from "../../client/stacks/template";
 import { type OwnHost, setting } from "../aws/account/own-hosts";
 import type { Evaluate } from "./expressions";

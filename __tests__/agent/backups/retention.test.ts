@@ -1,5 +1,5 @@
 import { expired } from "../../../machines/agent/backups/retention";
-import { SEAL } from "../../../lib/contracts/backup-format";
+import { SEAL } from "../../../machines/protocol/backup-format";
 
 const WHOLE = 10_240 + SEAL.length;
 const NOW = Date.parse("2027-01-10");

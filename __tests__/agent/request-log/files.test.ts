@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { FIELDS, type LoggedRequest, parseLine, type Query } from "../../../lib/contracts/request-log";
+import { FIELDS, type LoggedRequest, parseLine, type Query } from "../../../machines/protocol/request-log";
 import { gapRecorder } from "../../../machines/agent/request-log/gaps";
 import { listFiles, LogFiles, roomIn } from "../../../machines/agent/request-log/system/log-files";
 import { newLines, search } from "../../../machines/agent/request-log/system/search";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import * as fc from "fast-check";
-import { maskedPath, parseLine } from "../../../lib/contracts/request-log";
+import { maskedPath, parseLine } from "../../../machines/protocol/request-log";
 import { LogLines } from "../../../machines/agent/request-log/lines";
 
 const sent = (path: string, host = "a.example", figures = "status=200 bytes=5 ms=7", client = "192.0.2.1") =>

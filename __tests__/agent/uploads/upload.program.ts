@@ -4,12 +4,12 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { loaderArguments } from "../../../lib/contracts/program-loader";
+import { loaderArguments } from "../../../machines/protocol/program-loader";
 import type { Part } from "../../../machines/agent/uploads/request";
-import { bundledLibrary } from "../../../lib/machine/programs";
-import { cachedDigests } from "../../../lib/mesos/workloads/volumes/uploads/digest-cache";
-import { listSource } from "../../../lib/mesos/workloads/volumes/uploads/source-files";
-import { uploadEntries, versionOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-entries";
+import { bundlesFolder } from "../../../lib/machine/programs";
+import { cachedDigests } from "../../../lib/task/volumes/uploads/digest-cache";
+import { listSource } from "../../../lib/task/volumes/uploads/source-files";
+import { uploadEntries, versionOf } from "../../../lib/task/volumes/uploads/upload-entries";
 import type { UploadEntry } from "../../../lib/contracts/upload-format";
 
 const DATA = "volume/data/folders/app";
@@ -23,7 +23,7 @@ beforeEach(() => {
   // The real one would wait for the writes of all other tests.
   write("bin", { sync: "#!/bin/sh" });
   fs.chmodSync(at("bin/sync"), 0o755);
-  fs.copyFileSync(join(bundledLibrary(), "machine/upload-bundle/upload.js"), at("upload.cjs"));
+  fs.copyFileSync(join(bundlesFolder(), "sessions/upload.js"), at("upload.cjs"));
 });
 afterEach(() => fs.rmSync(home, { recursive: true }));
 

@@ -45,7 +45,7 @@ const TASK = "mount --bind disk/a/data/db mounted; echo $$; exec env -i cat";
     box = new Sandbox();
     const script = box.write(
       "volume-data",
-      readFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), "utf8"),
+      readFileSync(shipped("machines/scripts/backups/bin/volume-data"), "utf8"),
     );
     box.relocate("volume-data", "/opt/cdktf-mesos");
     box.write("opt/cdktf-mesos/bin/volumes", "#!/bin/sh\necho a ok", 0o755);

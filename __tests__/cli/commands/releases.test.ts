@@ -10,7 +10,7 @@ import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { localTime } from "../../../client/terminal/past-time";
 import { print, warn } from "../../../client/terminal/print";
 import type { History, Release } from "../../../lib/contracts/release-format";
-import { NO_HISTORY } from "../../../lib/contracts/release-history";
+import { NO_HISTORY } from "../../../machines/protocol/release-history";
 import { commitOf, deployOf } from "../../support/commits";
 import { answerRequests } from "../../support/fake-launcher";
 

@@ -5,8 +5,8 @@ import { LauncherError } from "../../../client/cluster/launcher/session";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { localTime } from "../../../client/terminal/past-time";
 import { print, warn } from "../../../client/terminal/print";
-import { NO_HISTORY } from "../../../lib/contracts/release-history";
-import type { Found, Query } from "../../../lib/contracts/request-log";
+import { NO_HISTORY } from "../../../machines/protocol/release-history";
+import type { Found, Query } from "../../../machines/protocol/request-log";
 import { answerRequests } from "../../support/fake-launcher";
 
 jest.mock("../../../cli/commands/cp/program", () => ({ agentProgramFile: () => __filename }));

@@ -72,7 +72,7 @@ beforeEach(() => {
     "sudo",
     '[[ $4 != volume-data ]] || exec bash ~/volume-data "${@:5}"; exec "${@/#\\/opt/$HOME/opt}"',
   );
-  fs.copyFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), box.path("volume-data"));
+  fs.copyFileSync(shipped("machines/scripts/backups/bin/volume-data"), box.path("volume-data"));
   for (const path of ["/opt/cdktf-mesos", "/var/lib", "/run/"]) box.relocate("volume-data", path);
   box.write("opt/cdktf-mesos/bin/volumes", "#!/bin/sh\necho db ok 0 0 ok 1000", 0o755);
   box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { StackPlanner } from "../../../cli/deploy/plan-stack";
 import type { Session } from "../../../cli/deploy/session";

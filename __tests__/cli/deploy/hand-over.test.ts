@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import { join } from "node:path";
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { HandOver } from "../../../machines/protocol/hand-over-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 import { onHost } from "../../../client/cluster/ssh/run";

@@ -1,4 +1,4 @@
-import type { StepName } from "../../../lib/contracts/step-inputs";
+import type { StepName } from "../../../lib/contracts/provisioner-inputs";
 import { dependenciesOf, withNeeds } from "../../../cli/deploy/part/dependencies";
 import { addLastSteps } from "../../../cli/deploy/part/last-steps";
 import { stackPart, withAwaited } from "../../../cli/deploy/part/stack-part";

@@ -1,5 +1,5 @@
 /** `deploy --no-start`. The real Terraform plans and applies it, without the scripts. The tests build on each other. */
-import type { StepName } from "../../../lib/contracts/step-inputs";
+import type { StepName } from "../../../lib/contracts/provisioner-inputs";
 import { TerraformStack } from "cdktf";
 import { ComposeApplication, HostCluster } from "../../../lib";
 import { declaredIn } from "../../../cli/deploy/declared-services";

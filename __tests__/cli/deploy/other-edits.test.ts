@@ -1,7 +1,7 @@
 import { type TerraformStack, TerraformVariable } from "cdktf";
 
-import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
 import { type EditOptions, effectLines, refuseEdits } from "../../../cli/deploy/machines/other-edits";
 import { scriptEvent } from "../../../cli/deploy/progress/tracker";

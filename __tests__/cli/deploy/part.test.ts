@@ -1,7 +1,7 @@
-import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
-import { TaskRole } from "../../../lib/mesos/workloads/roles/task-role";
-import { Protection } from "../../../lib/mesos/workloads/task-properties/protection-options";
+import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
+import { TaskRole } from "../../../lib/workloads/roles/task-role";
+import { Protection } from "../../../lib/task/properties/protection-options";
 import { choiceOf } from "../../../cli/deploy/chosen-services";
 import { planPart } from "../../../cli/deploy/part";
 import { blockOf, dependenciesOf, withNeeds } from "../../../cli/deploy/part/dependencies";

@@ -1,7 +1,7 @@
 import { type Sides, testedImage, testedPin, type Wanted } from "../../../cli/deploy/promotion/rules";
 import type { ImageVersion } from "../../../client/cluster/image-versions";
 import { tagIn } from "../../../lib/contracts/image-build";
-import type { ListedPin } from "../../../lib/contracts/pin-format";
+import type { ListedPin } from "../../../machines/protocol/pin-format";
 
 const [OLD, NEW] = ["a".repeat(16), "b".repeat(16)];
 const [TESTED, OTHER] = [`sha256:${"1".repeat(64)}`, `sha256:${"2".repeat(64)}`];

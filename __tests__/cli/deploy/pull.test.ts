@@ -1,7 +1,7 @@
 import { resourcesOf } from "../../../cli/deploy/summary/changes";
 import type { Found } from "../../../lib/contracts/image-manifest";
-import type { ListedPin } from "../../../lib/contracts/pin-format";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import type { ListedPin } from "../../../machines/protocol/pin-format";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { chooseVersion } from "../../../client/cluster/image-versions";
 import { chooseImages } from "../../../client/cluster/tag-versions";
 import { newDigests, taggedTasks } from "../../../cli/deploy/pull/new-digests";

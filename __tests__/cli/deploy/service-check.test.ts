@@ -1,5 +1,5 @@
-import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
 import type { ReplicaStatus, TaskStatus } from "../../../client/cluster/replicas";
 import { unchangedIn } from "../../../cli/deploy/service-check";
 import type { MasterAnswer } from "../../../cli/deploy/service-check/ask-masters";

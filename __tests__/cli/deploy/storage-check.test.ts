@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { checkServices } from "../../../cli/deploy/service-check";
 import { askWhatRuns } from "../../../cli/deploy/service-check/ask-masters";

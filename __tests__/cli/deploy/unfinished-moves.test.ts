@@ -1,9 +1,9 @@
 import { TerraformStack } from "cdktf";
 
 import { type Claim, writeClaims } from "../../../machines/launcher/commands/owners";
-import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
-import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
+import { Launcher } from "../../../lib/deployment/launcher";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { applyLine } from "../../../client/terraform/apply-line";
 import { Tracker } from "../../../cli/deploy/progress/tracker";

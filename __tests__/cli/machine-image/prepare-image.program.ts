@@ -10,7 +10,7 @@ let sandbox: NodeSandbox;
 
 beforeEach(() => {
   sandbox = new NodeSandbox("master");
-  const script = readFileSync(shipped("../cli/machine-image/prepare-image"), "utf8");
+  const script = readFileSync(shipped("cli/machine-image/prepare-image"), "utf8");
   sandbox.write("prepare", script.replace(/(?<=[ =<])\/(?=(?:etc|lib|opt|tmp|var)\/)/g, sandbox.path("/")));
   for (const { destination } of IMAGE_UPLOADS) sandbox.write(destination, "#!/bin/sh\n");
   for (const command of ["cloud-init", "apt-get"]) sandbox.command(command, "");

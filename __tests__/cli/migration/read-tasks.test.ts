@@ -1,5 +1,5 @@
 import { type Files, readTasks } from "../../../cli/migration/read-tasks";
-import { tagKey } from "../../../lib/contracts/pin-format";
+import { tagKey } from "../../../machines/protocol/pin-format";
 
 const ROOT = "/opt/cdktf-mesos/launcher";
 const [TAG, DIGEST] = ["example/step:1", `sha256:${"a".repeat(64)}`];

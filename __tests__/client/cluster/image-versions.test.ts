@@ -1,4 +1,4 @@
-import type { KnownImages } from "../../../lib/contracts/requests/reports";
+import type { KnownImages } from "../../../machines/protocol/requests/reports";
 import { chooseVersion, readImages } from "../../../client/cluster/image-versions";
 import { chooseImages } from "../../../client/cluster/tag-versions";
 import { imageLines } from "../../../cli/commands/images";

@@ -1,11 +1,11 @@
-import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
+import { EXIT_CODES } from "../../../machines/protocol/exit-codes";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { SEAL } from "../../../lib/contracts/backup-format";
+import { SEAL } from "../../../machines/protocol/backup-format";
 import { ownBytes } from "../../../client/cluster/ssh/login-shell";
 import { outputOf, streamOf } from "../../../client/cluster/ssh/stream";
 import type { ReplicaStatus } from "../../../client/cluster/replicas";

@@ -1,4 +1,4 @@
-import type { ReplicaState, WaitEvent } from "../../../lib/contracts/requests/waits";
+import type { ReplicaState, WaitEvent } from "../../../machines/protocol/requests/waits";
 import { runLine, waitLines } from "../../../client/cluster/wait-lines";
 
 const of = (replica: string, ...states: ReplicaState[]): WaitEvent[] =>

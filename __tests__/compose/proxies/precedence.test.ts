@@ -2,7 +2,7 @@ import type { Match } from "../../../lib/compose/proxies/matches";
 import { plannedRoutes } from "../../../lib/compose/proxies/planned-routes";
 import type { ProxyRule } from "../../../lib/compose/proxies/proxy-rule";
 import { settingOf } from "../../../lib/compose/proxies/settings";
-import { pathOf } from "../../../lib/mesos/workloads/task-properties/task-route";
+import { pathOf } from "../../../lib/task/properties/task-route";
 import { findRoute, parseRoutes } from "../../../simulation/rehearsal/router/routes";
 
 const HOSTS = [undefined, "*.x.lan", "a.x.lan", "b.lan"];

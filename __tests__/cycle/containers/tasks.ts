@@ -9,7 +9,7 @@ import {
   TaskFile,
   type TaskSecret,
 } from "../../../lib";
-import { VolumeUpload } from "../../../lib/mesos/workloads/volumes/uploads/volume-upload";
+import { VolumeUpload } from "../../../lib/task/volumes/uploads/volume-upload";
 
 /** Name of the image that `boxImage` makes. */
 export const BOX = "registry.example/test/box:1";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readManifest } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
-import { checkScripts, checkWhole } from "../../../development/package/shipped-files";
+import { checkWhole } from "../../../development/package/shipped-files";
 import { addCommands, libraryManifest } from "../../../cli/new-project/stage";
 
 const REPOSITORY = join(__dirname, "../../..");
@@ -62,7 +62,6 @@ describe("files of a package", () => {
 
   it("are complete when each exists and has kept its executable bit", () => {
     expect(() => checkWhole(source, installed)).not.toThrow();
-    expect(() => checkScripts(source, installed)).not.toThrow();
   });
 
   it("are incomplete when one is missing", () => {
@@ -80,15 +79,6 @@ describe("files of a package", () => {
 
     expect(() => checkWhole(source, installed)).toThrow(
       new Error(`${JSON.stringify(file)} is executable only in the repository`),
-    );
-    expect(() => checkScripts(source, installed)).toThrow(/EACCES/);
-  });
-
-  it("must include scripts in the expected folders", () => {
-    const folder = join(source, "images/bin");
-
-    expect(() => checkScripts(folder, folder)).toThrow(
-      new Error(`${JSON.stringify(folder)} holds no scripts in a directory bin`),
     );
   });
 

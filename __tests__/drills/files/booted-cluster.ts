@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import * as path from "node:path";
-import type { NodeRole } from "../../../lib/mesos/node/node-files";
+import type { NodeRole } from "../../../lib/machine/setup/machine-files";
 import type { Lab, LabCommandResult, LabMachine } from "../../../simulation/lab";
 import { keepLogs } from "../../../simulation/lab/machine-logs";
 import type { LabPlace } from "../../../simulation/lab/run-lab";

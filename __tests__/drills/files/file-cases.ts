@@ -1,4 +1,4 @@
-import type { NodeRole } from "../../../lib/mesos/node/node-files";
+import type { NodeRole } from "../../../lib/machine/setup/machine-files";
 
 /** A file of a node, and the check that must notice its absence. Scripts find the file's path in `FILE`. */
 export interface FileCase {

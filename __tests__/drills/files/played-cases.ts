@@ -1,4 +1,4 @@
-import type { NodeRole } from "../../../lib/mesos/node/node-files";
+import type { NodeRole } from "../../../lib/machine/setup/machine-files";
 import { FILE_CASES, type FileCase, KEY_CASES } from "./file-cases";
 
 const MASTER: readonly FileCase[] = [...FILE_CASES.master, ...KEY_CASES.master];

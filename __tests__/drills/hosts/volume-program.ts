@@ -2,10 +2,10 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import type { App } from "cdktf";
 import { TaskFile } from "../../../lib";
-import { HostCluster } from "../../../lib/mesos/cluster/hosts/host-cluster";
-import type { MesosCluster } from "../../../lib/mesos/cluster/aws/mesos-cluster";
-import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
-import type { IVolume } from "../../../lib/mesos/workloads/volumes/volume";
+import { HostCluster } from "../../../lib/cluster/hosts/host-cluster";
+import type { MesosCluster } from "../../../lib/cluster/aws/mesos-cluster";
+import { MesosTask } from "../../../lib/workloads/mesos-task";
+import type { IVolume } from "../../../lib/task/volumes/volume";
 
 /** `context.labWriter` in the cdktf.json of the lab's copy of the project. */
 export interface WriterContext {

@@ -1,6 +1,6 @@
-import { ClusterAccess, Protection } from "../../../lib/mesos/workloads/task-properties/protection-options";
-import { PortProtocol } from "../../../lib/mesos/workloads/task-properties/published-port";
-import type { TaskLink } from "../../../lib/mesos/workloads/task-properties/task-link";
+import { ClusterAccess, Protection } from "../../../lib/task/properties/protection-options";
+import { PortProtocol } from "../../../lib/task/properties/published-port";
+import type { TaskLink } from "../../../lib/task/properties/task-link";
 
 /** `context.labIsolation` in the cdktf.json of the lab's copy of the project. */
 export interface Declared {

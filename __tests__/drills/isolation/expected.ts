@@ -1,7 +1,7 @@
 /** The connections that must and must not work, by docs/isolation.md and the comments of the properties. It uses no code of the launcher. */
 import { DNS_PORT, METRICS_PORT, PORT_RULES, type Role, ROUTER_PORTS } from "../../../lib/contracts/ports";
-import { ClusterAccess, Protection } from "../../../lib/mesos/workloads/task-properties/protection-options";
-import { PortProtocol } from "../../../lib/mesos/workloads/task-properties/published-port";
+import { ClusterAccess, Protection } from "../../../lib/task/properties/protection-options";
+import { PortProtocol } from "../../../lib/task/properties/published-port";
 import type { Service } from "./declared";
 
 export type Services = Readonly<Record<string, Service>>;

@@ -2,7 +2,7 @@ import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { App } from "cdktf";
-import { CONTAINER, type WithContainer } from "../../../lib/mesos/workloads/task-properties/task-rules";
+import { CONTAINER, type WithContainer } from "../../../lib/task/properties/task-rules";
 import { HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 import { pullName } from "../images/image-layout";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { ArtifactSource } from "../../../lib/machine/artifact-source";
-import type { NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
+import type { NodeArtifacts } from "../../../lib/machine/setup/machine-artifacts";
 import { KEY_FILE, signRepository } from "../../../simulation/lab/programs/package/apt-repository";
 import { buildDeb } from "../../../simulation/lab/programs/package/deb";
 import type { Route } from "../../../simulation/lab/programs/package/stand-ins";

@@ -1,6 +1,6 @@
 import { readKey } from "../../../lib/app/settings/read-settings";
-import type { NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
-import type { NodeRole } from "../../../lib/mesos/node/node-files";
+import type { NodeArtifacts } from "../../../lib/machine/setup/machine-artifacts";
+import type { NodeRole } from "../../../lib/machine/setup/machine-files";
 import type { BootVerdict, NodeCheck } from "../../../simulation/lab/boot-verdict";
 import type { Circumstances } from "../../../simulation/lab/index";
 import { planMachines, withFile } from "./planned-machines";

@@ -1,7 +1,7 @@
 /** The log of requests, limits, blocks and maintenance. A master is the bot or the stranger, and the balancer's clients are the others. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Release } from "../../../lib/contracts/release-format";
-import { LOG_FOLDER } from "../../../lib/contracts/request-log";
+import { LOG_FOLDER } from "../../../machines/protocol/request-log";
 import { CONFIGURATION_HEADER, STATE_PATH } from "../../../lib/contracts/router";
 import type { LabMachine } from "../../../simulation/lab";
 import { within } from "../../../simulation/lab/within";

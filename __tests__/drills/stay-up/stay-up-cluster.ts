@@ -1,4 +1,4 @@
-import type { Version } from "../../../lib/contracts/requests/deploys";
+import type { Version } from "../../../machines/protocol/requests/deploys";
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../../simulation/aws/account/eventually";

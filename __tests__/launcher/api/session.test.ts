@@ -3,7 +3,7 @@ import { HANDLERS } from "../../../machines/launcher/api/handlers";
 import { ApiSession } from "../../../machines/launcher/api/session";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { FORMAT } from "../../../lib/contracts/format";
-import type { Requests } from "../../../lib/contracts/requests";
+import type { Requests } from "../../../machines/protocol/requests";
 import { TestHost } from "../support/test-host";
 
 function open(more: Partial<Handlers<Requests>> = {}) {

@@ -1,4 +1,4 @@
-import { generationAt } from "../../../lib/contracts/generation";
+import { generationAt } from "../../../machines/protocol/generation";
 import { isStray, type StrayFacts } from "../../../machines/launcher/daemon/strays";
 import { LABELS } from "../../../machines/runtime/model/definition";
 import { readService } from "../../../machines/launcher/model/declared";

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import type { ClusterEvent } from "../../../machines/protocol/requests/logs";
 import type { Launcher, Part, Update } from "../../../machines/launcher/daemon/part";
 import { EventReader, EventWriter } from "../../../machines/launcher/events/event-files";
 import { EventRecorder } from "../../../machines/launcher/events/recorder";

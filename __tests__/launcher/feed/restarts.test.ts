@@ -6,7 +6,7 @@ import type { Topic } from "../../../machines/runtime/feed/messages";
 import type { Tables } from "../../../machines/runtime/feed/table";
 import { LABELS } from "../../../machines/runtime/model/definition";
 import { HOLDS, REPLICAS } from "../../../machines/runtime/feed/route-tables";
-import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
+import type { ParamsOf, RequestName } from "../../../machines/protocol/requests";
 import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { RoutedHost } from "../routes/routed-host";

@@ -17,8 +17,8 @@ import type { Host } from "../../../machines/runtime/system/ports";
 import { sha256 } from "../../../lib/contracts/hash";
 import { TestHost } from "../support/test-host";
 import type { Handler } from "../../../machines/launcher/api/handler";
-import type { ParamsOf } from "../../../lib/contracts/requests";
-import type { ImageStoreRequests } from "../../../lib/contracts/requests/image-store";
+import type { ParamsOf } from "../../../machines/protocol/requests";
+import type { ImageStoreRequests } from "../../../machines/protocol/requests/image-store";
 
 const digestOf = (content: string): string => `sha256:${sha256(content)}`;
 const imageOf = (tag: string): string => `cdktf-mesos.local/web:${tag}`;

@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { bundledLibrary, programText } from "../../../lib/machine/programs";
+import { bundlesFolder, programText } from "../../../lib/machine/programs";
 import { directoryHash } from "../../../lib/machine/script-directory";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import { stageLibrary } from "../../../cli/new-project/stage";
 import { Sandbox } from "../../rootfs/sandbox";
 
@@ -16,15 +16,7 @@ describe("the launcher's bundle", () => {
 
   beforeEach(() => {
     clone = new Sandbox();
-    for (const path of [
-      "machines",
-      "lib/mesos/launcher",
-      "lib/machine/rootfs",
-      "lib/contracts",
-      "client",
-      "cli/migration",
-      "tsconfig.json",
-    ])
+    for (const path of ["machines", "lib/contracts", "client", "cli/migration", "tsconfig.json"])
       cpSync(join(REPOSITORY, path), clone.path(path), { recursive: true });
     // a copy, so that this clone has a cache of its own
     cpSync(join(REPOSITORY, "node_modules/esbuild"), clone.path("node_modules/esbuild"), { recursive: true });
@@ -41,7 +33,7 @@ describe("the launcher's bundle", () => {
   it("is the same in every clone, also when several processes build it at once", async () => {
     const folders = await Promise.all([build(), build(), build()]);
 
-    expect(folders.map(directoryHash)).toEqual(folders.map(() => directoryHash(bundledLibrary())));
+    expect(folders.map(directoryHash)).toEqual(folders.map(() => directoryHash(bundlesFolder())));
     expect(readdirSync(clone.path("node_modules/.cache/cdktf-mesos-launcher"))).toHaveLength(1);
   });
 
@@ -49,9 +41,9 @@ describe("the launcher's bundle", () => {
     ["machines/launcher/main.ts", "process.title = 'changed';"],
     ["machines/agent/main.ts", "process.title = 'changed';"],
     ["machines/runtime/model/errors.ts", "process.title = 'changed';"],
-    ["client/cluster/steps/main.ts", "process.title = 'changed';"],
+    ["client/cluster/provisioners/main.ts", "process.title = 'changed';"],
     [FORMAT, "Object.freeze(LABELS);"],
-    ["lib/mesos/launcher/lib/count-failures", "# changed"],
+    ["machines/scripts/launcher/lib/count-failures", "# changed"],
   ])("is built again when %s changes", async (file, line) => {
     const before = directoryHash(await build());
     appendFileSync(clone.path(file), `${line}\n`);
@@ -70,10 +62,10 @@ describe("the launcher's bundle", () => {
     mkdirSync(clone.path("stage"));
     stageLibrary(REPOSITORY, clone.path("stage"));
 
-    expect(clone.read("stage/lib/mesos/launcher/launcher.js")).toBe(
+    expect(clone.read("stage/machines/bundles/launcher/launcher.js")).toBe(
       readFileSync(join(launcherFolder(), "launcher.js"), "utf8"),
     );
-    expect(clone.read("stage/lib/machine/bundles/agent.js")).toBe(programText("agent"));
-    expect(clone.read("stage/lib/machine/upload-bundle/upload.js")).toContain("manifest.json");
+    expect(clone.read("stage/machines/bundles/programs/agent.js")).toBe(programText("agent"));
+    expect(clone.read("stage/machines/bundles/sessions/upload.js")).toContain("manifest.json");
   });
 });

@@ -31,7 +31,7 @@ export class Master extends TestHost {
     for (const file of [...TEMPLATES, "bin/fetch-secrets"])
       this.files.put(
         `${UPLOAD}/${file}`,
-        readFileSync(join(__dirname, "../../../lib/mesos/launcher", file), "utf8"),
+        readFileSync(join(__dirname, "../../../machines/scripts/launcher", file), "utf8"),
       );
     this.processes.run = async (program, args) => {
       const call = [program, ...args].join(" ");

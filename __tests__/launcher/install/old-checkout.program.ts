@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { checkOutRelease } from "../../../development/package/extract-commit";
 import { NODE_JS } from "../../../lib/contracts/file-paths";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import { makeKeyPair } from "../../../simulation/aws/account/key-pair";
 import { Sandbox, shipped } from "../../rootfs/sandbox";
 import { sshInto } from "../../support/login-shells";
@@ -96,7 +96,7 @@ test.each<[string, string[], Record<string, string>?]>([
 test("its set-up-router ends before it changes the router", async () => {
   const library = "/opt/cdktf-mesos/lib/node.sh";
   const script = "old/lib/mesos/access/routes/node/bin/set-up-router";
-  fs.cpSync(shipped(`machine/rootfs/common${library}`), sandbox.path(library));
+  fs.cpSync(shipped(`machines/rootfs/common${library}`), sandbox.path(library));
   sandbox.relocate(script, library);
 
   expect(await run(script, ["check"])).toMatchObject({
@@ -109,7 +109,7 @@ test("its repair-host finds no scripts of tasks to replace", () => {
   const repair = sandbox.read("old/lib/machine/rootfs/host/opt/cdktf-mesos/bin/repair-host");
   const [, needed] = /repair_starts\(\) \{[^}]*?\[\[ -e \$ROOT(\S+) .* \|\| return 0/.exec(repair) ?? [];
 
-  expect([needed, fs.existsSync(shipped(`machine/rootfs/agent/opt/cdktf-mesos${needed}`))]).toEqual([
+  expect([needed, fs.existsSync(shipped(`machines/rootfs/agent/opt/cdktf-mesos${needed}`))]).toEqual([
     expect.stringContaining("/images/bin/"),
     false,
   ]);

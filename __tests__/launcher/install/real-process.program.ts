@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import type { FrameworkJson, MasterState } from "../../../machines/runtime/model/mesos-json";
 import { NODE_JS } from "../../../lib/contracts/file-paths";
 import { FORMAT } from "../../../lib/contracts/format";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 

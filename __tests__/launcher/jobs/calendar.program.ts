@@ -5,7 +5,7 @@ import * as fc from "fast-check";
 import { checkSchedule, localText, nextTime } from "../../../machines/launcher/jobs/calendar";
 import { nodeProcesses } from "../../../machines/runtime/system/node-processes";
 import type { Processes } from "../../../machines/runtime/system/ports";
-import { calendarFault } from "../../../lib/mesos/workloads/jobs/calendar-event";
+import { calendarFault } from "../../../lib/workloads/jobs/calendar-event";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
 const YEAR = 2027;

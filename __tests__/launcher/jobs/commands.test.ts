@@ -1,10 +1,10 @@
 import { readJob } from "../../../machines/launcher/jobs/job-files";
-import { generationAt } from "../../../lib/contracts/generation";
+import { generationAt } from "../../../machines/protocol/generation";
 import type { Command } from "../../../machines/launcher/commands/command";
 import { COMMANDS } from "../../../machines/launcher/commands";
 import { labelOf, type TaskInfo } from "../../../machines/runtime/model/definition";
 import { refusalsFile } from "../../../machines/launcher/protection/refusals";
-import { logText } from "../../../lib/contracts/requests/logs";
+import { logText } from "../../../machines/protocol/requests/logs";
 import { sha256 } from "../../../lib/contracts/hash";
 import {
   definitionOf,

@@ -1,4 +1,4 @@
-import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
+import type { OneOffRequest } from "../../../machines/protocol/one-off-format";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { permissionsOf } from "../../../machines/agent/protection/permissions";
 import type { Context } from "../../../machines/launcher/commands/command";

@@ -1,7 +1,7 @@
 import { offersLock } from "../../../machines/runtime/model/paths";
 import type { ProcessListener } from "../../../machines/runtime/system/ports";
 import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
-import type { RunOnce } from "../../../lib/contracts/requests/run-once";
+import type { RunOnce } from "../../../machines/protocol/requests/run-once";
 import { Session } from "../../../client/cluster/launcher/session";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { serveFiles } from "../reports/support";

@@ -16,7 +16,7 @@ import { print, progress, warn } from "../../../client/terminal/print";
 import { terraformToStart } from "../../../client/terraform/provide-terraform";
 import { runTerraform, type TerraformRun } from "../../../client/terraform/run-terraform";
 import { PERSON_VARIABLE } from "../../../lib/contracts/release-format";
-import { OPERATION_VARIABLE } from "../../../lib/contracts/requests/operations";
+import { OPERATION_VARIABLE } from "../../../machines/protocol/requests/operations";
 import { offersLock } from "../../../machines/runtime/model/paths";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { channelTo } from "../support/in-process";

@@ -1,4 +1,4 @@
-import type { OperationKind } from "../../../lib/contracts/requests/operations";
+import type { OperationKind } from "../../../machines/protocol/requests/operations";
 import { conflicts, waitsFor } from "../../../machines/launcher/operations/conflicts";
 
 /** The row is the new operation, and the columns are running ones in the same order: `.` goes on, `w` waits, and `x` is refused. */

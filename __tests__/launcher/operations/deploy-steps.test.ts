@@ -1,5 +1,5 @@
-import { Launchers } from "../../../client/cluster/steps/deploy/launchers";
-import { installService } from "../../../client/cluster/steps/deploy/tasks";
+import { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
+import { installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import { withLease } from "../../../machines/launcher/operations/leases";
 import { mastersAmong } from "../support/in-process";
 import { specOf } from "../support/mesos-state";

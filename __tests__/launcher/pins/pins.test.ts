@@ -1,4 +1,4 @@
-import { IMAGE_TAGS_VARIABLE, imageTags } from "../../../lib/contracts/backup-format";
+import { IMAGE_TAGS_VARIABLE, imageTags } from "../../../machines/protocol/backup-format";
 import { startRun } from "../../../machines/launcher/jobs/start-run";
 import { lineOf, runId } from "../../../machines/launcher/jobs/runs";
 import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";

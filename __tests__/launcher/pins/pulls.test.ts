@@ -2,7 +2,7 @@ import { readService } from "../../../machines/launcher/model/declared";
 import { currentOf } from "../../../machines/launcher/pins/current";
 import { readHistory } from "../../../machines/launcher/pins/history";
 import { digestOf, writePin } from "../../../machines/launcher/pins/pins";
-import { pinWord } from "../../../lib/contracts/pin-format";
+import { pinWord } from "../../../machines/protocol/pin-format";
 import { Master, uploaded, UPLOADS, withReplicas } from "../services/master";
 
 const TAG = "postgres:17";

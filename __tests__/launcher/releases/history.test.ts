@@ -1,6 +1,6 @@
-import { generationAt } from "../../../lib/contracts/generation";
+import { generationAt } from "../../../machines/protocol/generation";
 import type { Signature } from "../../../lib/contracts/release-format";
-import { liveAt, mergedHistory } from "../../../lib/contracts/release-history";
+import { liveAt, mergedHistory } from "../../../machines/protocol/release-history";
 import {
   MOST_CHARACTERS,
   MOST_RELEASES,

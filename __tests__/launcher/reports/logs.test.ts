@@ -1,5 +1,5 @@
 import type { Decision } from "../../../machines/launcher/model/decision";
-import { logText } from "../../../lib/contracts/requests/logs";
+import { logText } from "../../../machines/protocol/requests/logs";
 import { ownLines } from "../../../machines/runtime/model/executor-lines";
 import type { GetTasks } from "../../../machines/runtime/model/mesos-json";
 import { definitionOf } from "../support/mesos-state";

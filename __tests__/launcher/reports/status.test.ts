@@ -3,7 +3,7 @@ import { status } from "../../../machines/launcher/commands/reports/status";
 import { tellStatus } from "../../../machines/launcher/commands/reports/tell-status";
 import { LABELS } from "../../../machines/runtime/model/definition";
 import type { AgentJson, TaskJson } from "../../../machines/runtime/model/mesos-json";
-import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
+import type { ReplicaStatus } from "../../../machines/protocol/requests/status";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 import { attempt, record, TASK } from "./support";

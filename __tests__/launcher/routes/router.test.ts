@@ -20,7 +20,7 @@ describe("the real router.sh", () => {
     execFileSync("bash", ["-c", 'source "$0" && "$@"', library, ...call], { encoding: "utf8" });
 
   beforeAll(() => {
-    cpSync(join(__dirname, "../../../lib/mesos/access/routes/node"), paths.router, { recursive: true });
+    cpSync(join(__dirname, "../../../machines/scripts/router"), paths.router, { recursive: true });
     writeFileSync(library, readFileSync(library, "utf8").replace(/^(ROUTER_(?:ROOT|ETC)=)/gm, `$1${folder}`));
     for (const path of [paths.routerSettings, paths.tasks]) mkdirSync(path, { recursive: true });
     writeFileSync(`${paths.routerSettings}/secret`, "the secret\n");

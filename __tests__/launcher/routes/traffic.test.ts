@@ -1,4 +1,4 @@
-import { generationAt } from "../../../lib/contracts/generation";
+import { generationAt } from "../../../machines/protocol/generation";
 import type { TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { writeClaims } from "../../../machines/launcher/commands/owners";
 import { markOutgoing } from "../../../machines/launcher/commands/services/outgoing";

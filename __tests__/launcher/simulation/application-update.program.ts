@@ -1,8 +1,8 @@
 /** An application is updated as a whole, in simulated time. */
-import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
-import type { Launchers } from "../../../client/cluster/steps/deploy/launchers";
-import { endUpdate, type ServiceStart, installService } from "../../../client/cluster/steps/deploy/tasks";
-import { UpdateStep } from "../../../client/cluster/steps/deploy/update";
+import type { ApplicationStep } from "../../../lib/contracts/deploy-provisioners";
+import type { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
+import { endUpdate, type ServiceStart, installService } from "../../../client/cluster/provisioners/deploy/tasks";
+import { UpdateStep } from "../../../client/cluster/provisioners/deploy/update";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload, SHARED } from "./workload";

@@ -1,5 +1,5 @@
 /** A new image changes the data in a volume, and crashes. Three masters, in simulated time. */
-import { installService } from "../../../client/cluster/steps/deploy/tasks";
+import { installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import type { StepRun } from "../support/launchers";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";

@@ -1,5 +1,5 @@
 /** The step that starts a service, against three masters in simulated time. */
-import { type ServiceStart, installService } from "../../../client/cluster/steps/deploy/tasks";
+import { type ServiceStart, installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import type { StepRun } from "../support/launchers";
 import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";

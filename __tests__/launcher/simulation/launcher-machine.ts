@@ -6,7 +6,7 @@ import { startLauncher } from "../../../machines/launcher/daemon/start";
 import { damagedFiles } from "../../../machines/launcher/model/damage";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { durableFiles } from "../../../machines/runtime/system/durable-files";
-import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import type { ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
 import type { Ask } from "../../../client/cluster/launcher/masters";
 import { LauncherError, Session } from "../../../client/cluster/launcher/session";
 import { channelTo } from "../support/in-process";

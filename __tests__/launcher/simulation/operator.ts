@@ -1,5 +1,5 @@
-import { generationAt } from "../../../lib/contracts/generation";
-import type { ScaleCheck } from "../../../lib/contracts/requests/by-hand";
+import { generationAt } from "../../../machines/protocol/generation";
+import type { ScaleCheck } from "../../../machines/protocol/requests/by-hand";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { mastersAmong } from "../support/in-process";
 import type { Judge } from "./judge";

@@ -1,8 +1,8 @@
 /** The history of releases during failed updates, elections and replacements, in simulated time. */
-import { recordReleaseOnMasters } from "../../../client/cluster/steps/deploy/release";
-import { endUpdate, installService } from "../../../client/cluster/steps/deploy/tasks";
+import { recordReleaseOnMasters } from "../../../client/cluster/provisioners/deploy/release";
+import { endUpdate, installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import type { History } from "../../../lib/contracts/release-format";
-import { liveAt, mergedHistory, servingAt } from "../../../lib/contracts/release-history";
+import { liveAt, mergedHistory, servingAt } from "../../../machines/protocol/release-history";
 import { commitOf, deployOf } from "../../support/commits";
 import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";

@@ -1,5 +1,5 @@
 /** A deploy removes `web` and adds `front`, in simulated time. */
-import { installService } from "../../../client/cluster/steps/deploy/tasks";
+import { installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload } from "./workload";
 

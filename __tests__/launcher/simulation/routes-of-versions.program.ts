@@ -1,7 +1,7 @@
 /** Routes go in and roll back with their version, on all masters and in simulated time. */
-import type { ApplicationStep } from "../../../lib/contracts/deploy-steps";
+import type { ApplicationStep } from "../../../lib/contracts/deploy-provisioners";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
-import { endUpdate, installService } from "../../../client/cluster/steps/deploy/tasks";
+import { endUpdate, installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import { parseRouting } from "../../../machines/launcher/routes/service-routes";
 import { PATHS } from "./host-process";
 import { Story } from "./story";

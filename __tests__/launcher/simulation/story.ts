@@ -1,5 +1,5 @@
-import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
-import type { Launchers } from "../../../client/cluster/steps/deploy/launchers";
+import type { ParamsOf, RequestName } from "../../../machines/protocol/requests";
+import type { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
 import { mastersAmong } from "../support/in-process";
 import { runStep, type StepRun } from "../support/launchers";
 import { PATHS } from "./host-process";

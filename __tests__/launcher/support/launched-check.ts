@@ -14,7 +14,7 @@ export interface CheckedTask {
 /** A health check with a command, as Mesos gets it from the launcher. */
 export function launchedCheck(words: string[], { retries, routes }: CheckedTask = {}, timing: object = {}) {
   const host = new TestHost();
-  const script = readFileSync(shipped("mesos/launcher/lib/count-failures"), "utf8");
+  const script = readFileSync(shipped("machines/scripts/launcher/lib/count-failures"), "utf8");
   host.files.put(`${host.paths.root}/lib/count-failures`, script);
   const given = {
     type: "COMMAND",

@@ -1,6 +1,6 @@
-import type { StepEvent } from "../../../lib/contracts/step-events";
+import type { StepEvent } from "../../../machines/protocol/provisioner-events";
 import type { Masters } from "../../../client/cluster/launcher/masters";
-import { Launchers } from "../../../client/cluster/steps/deploy/launchers";
+import { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
 
 export interface StepRun {
   readonly hasSucceeded: boolean;

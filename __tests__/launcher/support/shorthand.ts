@@ -2,8 +2,9 @@
 import { parseOwner } from "../../../machines/launcher/commands/owners";
 import type { Files } from "../../../machines/runtime/system/ports";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
-import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
-import type { Kind, Owner, Upload } from "../../../lib/contracts/requests/deploys";
+import type { ParamsOf, RequestName } from "../../../machines/protocol/requests";
+import type { Kind, Owner } from "../../../lib/contracts/owner";
+import type { Upload } from "../../../machines/protocol/requests/deploys";
 import type { Ask } from "../../../client/cluster/launcher/masters";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 

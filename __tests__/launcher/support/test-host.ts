@@ -8,7 +8,7 @@ import { pathsOf } from "../../../machines/runtime/model/paths";
 import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import type { Host, Mesos, Processes, Web } from "../../../machines/runtime/system/ports";
-import type { EventOf, ParamsOf, RequestName } from "../../../lib/contracts/requests";
+import type { EventOf, ParamsOf, RequestName } from "../../../machines/protocol/requests";
 import type { Ask } from "../../../client/cluster/launcher/masters";
 import { Session } from "../../../client/cluster/launcher/session";
 import { channelTo } from "./in-process";

@@ -3,8 +3,8 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, Testing } from "cdktf";
 
 import { MesosTask, WeaveNetwork } from "../../../lib";
-import { HostCluster } from "../../../lib/mesos/cluster/hosts/host-cluster";
-import type { HostClusterProps } from "../../../lib/mesos/cluster/hosts/host-cluster-props";
+import { HostCluster } from "../../../lib/cluster/hosts/host-cluster";
+import type { HostClusterProps } from "../../../lib/cluster/hosts/host-cluster-props";
 import { testApp } from "../../support/stacks";
 import { resourcesOf } from "../../support/template";
 import { runsStep } from "../../support/steps";

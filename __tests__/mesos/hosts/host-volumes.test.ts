@@ -11,7 +11,7 @@ import {
   UpdateStrategy,
 } from "../../../lib";
 import { concurrentResources, type TaskSpec } from "../../../lib/contracts/task-spec";
-import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
+import { Launcher } from "../../../lib/deployment/launcher";
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import { stepInput } from "../../../client/stacks/template";
 import { definitionsOf, sentSpec } from "../../support/connecting";

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { BuildSecrets } from "../../../client/cluster/steps/build-secrets";
+import { BuildSecrets } from "../../../client/cluster/provisioners/build-secrets";
 import {
   BuildSecret,
   ComposeApplication,

@@ -1,4 +1,4 @@
-import { readDockerfile } from "../../../lib/mesos/workloads/images/dockerfile";
+import { readDockerfile } from "../../../lib/task/images/dockerfile";
 
 describe("readDockerfile", () => {
   const STAGES =

@@ -2,7 +2,7 @@ import { TerraformVariable, Testing } from "cdktf";
 
 import { type AptPackage, ArtifactSource } from "../../../lib/machine/artifact-source";
 import { ARTIFACTS } from "../../../lib/machine/artifacts";
-import { artifactsFile, type NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
+import { artifactsFile, type NodeArtifacts } from "../../../lib/machine/setup/machine-artifacts";
 import { testStack } from "../../support/stacks";
 
 const SHA256 = "9e6207ab67434c0cff4cebb0f96772674c72da0675f547650b222daed1471c79";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
 import { settingTexts } from "../../machine/setting-texts";
-import { nodeEnv } from "../../../lib/mesos/node/node-user-data";
+import { nodeEnv } from "../../../lib/machine/setup/machine-user-data";
 
 describe("nodeEnv", () => {
   it("has one line for each value, sorted by key", () => {

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
-import { isBootFile, nodeArchive, nodeFiles, type NodeRole } from "../../../lib/mesos/node/node-files";
+import { isBootFile, nodeArchive, nodeFiles, type NodeRole } from "../../../lib/machine/setup/machine-files";
 import { NodeSandbox } from "../../rootfs/node-sandbox";
 
 const ROLES: readonly NodeRole[] = ["master", "agent"];

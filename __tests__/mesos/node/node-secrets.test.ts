@@ -1,6 +1,6 @@
 import { TerraformOutput, type TerraformStack, TerraformVariable } from "cdktf";
 
-import { clusterSecret, handedSecrets, NODE_SECRETS } from "../../../lib/mesos/node/node-secrets";
+import { clusterSecret, handedSecrets, NODE_SECRETS } from "../../../lib/machine/setup/machine-secrets";
 import { testStack } from "../../support/stacks";
 import { configurationOf } from "../../support/template";
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 
 import { TerraformVariable } from "cdktf";
 
-import { resolveSshAccess, type SshAccess } from "../../../lib/mesos/ssh/ssh-access";
+import { resolveSshAccess, type SshAccess } from "../../../lib/ssh/ssh-access";
 import { connectingById, connectionOf, credentialsOf, keyOf } from "../../support/connecting";
 import { importedCluster, testCluster, testStack } from "../../support/stacks";
 

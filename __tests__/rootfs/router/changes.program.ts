@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { Token } from "cdktf";
-import { RouteCertificate } from "../../../lib/mesos/workloads/task-properties/route-certificate";
-import { PathMatch, type TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
+import { RouteCertificate } from "../../../lib/task/properties/route-certificate";
+import { PathMatch, type TaskRoute } from "../../../lib/task/properties/task-route";
 import { isLoggedIn, leavesPath, redirectOf, taskUrl } from "../../../simulation/rehearsal/router/changes";
 import { findRoute, isAmbiguous, parseRoutes, type Route } from "../../../simulation/rehearsal/router/routes";
 import { PrivateNetwork } from "./private-network";

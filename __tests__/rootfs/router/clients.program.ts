@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from "node:fs";
-import { LOG_FOLDER, parseLine } from "../../../lib/contracts/request-log";
+import { LOG_FOLDER, parseLine } from "../../../machines/protocol/request-log";
 import { keepRequestLog } from "../../../machines/agent/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
 import { openRouter } from "../../../machines/agent/routes/router";

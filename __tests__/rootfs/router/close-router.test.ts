@@ -7,7 +7,7 @@ it.each([
   ["a network load balancer asks", { networkBalancer: true }, 5, "90"],
 ])("when %s, a router serves for a time before it closes", async (_, settings, checkedSec, seconds) => {
   const box = new Sandbox();
-  cpSync(shipped("mesos/access/routes/node"), box.path("router"), { recursive: true });
+  cpSync(shipped("machines/scripts/router"), box.path("router"), { recursive: true });
   box.relocate("router/bin/close-router", "/opt/cdktf-mesos");
   for (const path of ["/etc/cdktf-mesos", "/run/mesos-router"]) box.relocate("router/lib/router.sh", path);
   box.write("opt/cdktf-mesos/lib/node.sh", "node_log() { :; }; kill() { false; }");

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import * as http2 from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { RouteCertificate } from "../../../lib/mesos/workloads/task-properties/route-certificate";
-import { PathMatch, type TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
+import { RouteCertificate } from "../../../lib/task/properties/route-certificate";
+import { PathMatch, type TaskRoute } from "../../../lib/task/properties/task-route";
 import { findRoute, isAmbiguous, parseRoutes, type Route } from "../../../simulation/rehearsal/router/routes";
 import { Limits } from "../../../simulation/rehearsal/router/traffic";
 import { PrivateNetwork } from "./private-network";

@@ -8,12 +8,9 @@ import { FEED_PORT } from "../../../lib/contracts/ports";
 import { ROUTER_HEALTH_PATH } from "../../../lib/contracts/router";
 import { keyOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { programText } from "../../../lib/machine/programs";
-import { routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";
-import {
-  PortProtocol,
-  type PublishedPort,
-} from "../../../lib/mesos/workloads/task-properties/published-port";
-import type { TaskSettings } from "../../../lib/mesos/workloads/task-properties/task-rules";
+import { routingOf } from "../../../lib/task/definition/routing";
+import { PortProtocol, type PublishedPort } from "../../../lib/task/properties/published-port";
+import type { TaskSettings } from "../../../lib/task/properties/task-rules";
 import { PrivateNetwork } from "./private-network";
 import { becomes, RouterMachine } from "./router-machine";
 

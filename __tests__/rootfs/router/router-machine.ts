@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
-import { routeSecrets, routingOf } from "../../../lib/mesos/workloads/task-definitions/routing";
-import type { TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
-import type { TaskSettings } from "../../../lib/mesos/workloads/task-properties/task-rules";
+import { routeSecrets, routingOf } from "../../../lib/task/definition/routing";
+import type { TaskRoute } from "../../../lib/task/properties/task-route";
+import type { TaskSettings } from "../../../lib/task/properties/task-rules";
 import { type Run, type Running, Sandbox, shipped } from "../sandbox";
 import type { PrivateNetwork } from "./private-network";
 
@@ -28,8 +28,8 @@ export class RouterMachine extends Sandbox {
     super();
     // HAProxy runs as a user of its own.
     chmodSync(this.directory, 0o755);
-    cpSync(shipped("mesos/access/routes/node"), this.path(ROOT), { recursive: true });
-    cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), this.path(NODE_LIBRARY));
+    cpSync(shipped("machines/scripts/router"), this.path(ROOT), { recursive: true });
+    cpSync(shipped(`machines/rootfs/common/${NODE_LIBRARY}`), this.path(NODE_LIBRARY));
     const files = ["bin", "lib", "systemd"].flatMap((folder) =>
       readdirSync(this.path(ROOT, folder)).map((name) => `${ROOT}/${folder}/${name}`),
     );

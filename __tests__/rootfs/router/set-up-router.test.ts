@@ -17,8 +17,8 @@ describe("set-up-router on an agent that has another version of the router", () 
 
   beforeEach(() => {
     box = new Sandbox();
-    cpSync(shipped("mesos/access/routes/node"), box.path("upload"), { recursive: true });
-    cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), box.path(NODE_LIBRARY));
+    cpSync(shipped("machines/scripts/router"), box.path("upload"), { recursive: true });
+    cpSync(shipped(`machines/rootfs/common/${NODE_LIBRARY}`), box.path(NODE_LIBRARY));
     for (const file of ["upload/bin/set-up-router", "upload/lib/router.sh", NODE_LIBRARY])
       box.write(file, box.read(file).replace(PATHS, `${box.directory}$&`), 0o755);
     for (const file of ["agent.js", "settings.json", "secrets.json"]) box.write(`upload/${file}`, "{}");

@@ -15,7 +15,7 @@ import { buildRegistry } from "../../../simulation/lab/programs/package/image-re
 import { within } from "../../../simulation/lab/within";
 import { settingTexts } from "../../machine/setting-texts";
 import { temporaryDirectory } from "../rehearsal/support";
-import { nodeEnv } from "../../../lib/mesos/node/node-user-data";
+import { nodeEnv } from "../../../lib/machine/setup/machine-user-data";
 
 const MASTER = "i-0000000000000001a";
 const AGENT = "i-0000000000000002b";

@@ -10,9 +10,9 @@ mount --types tmpfs tmpfs /run
 trap 'echo o >/proc/sysrq-trigger; sleep 10' EXIT
 insmod "/usr/lib/uml/modules/$(uname -r)/kernel/drivers/block/loop.ko"
 # shellcheck source=/dev/null
-source "$1/lib/machine/rootfs/common/opt/cdktf-mesos/lib/node.sh"
+source "$1/machines/rootfs/common/opt/cdktf-mesos/lib/node.sh"
 # shellcheck source=/dev/null
-source "$1/lib/mesos/workloads/volumes/agent/lib/volume-disks.sh"
+source "$1/machines/scripts/volumes/lib/volume-disks.sh"
 
 size() { echo "size $(df --block-size=1G --output=size "$VOLUME" | tail -n 1 | tr -d ' ') GiB"; }
 

@@ -78,10 +78,7 @@ describe("an archive of Weave's images", () => {
 });
 
 it("real programs are tried with the packages of a node", () => {
-  const script = readFileSync(
-    join(REPOSITORY, "lib/machine/rootfs/common/opt/cdktf-mesos/lib/role.sh"),
-    "utf8",
-  );
+  const script = readFileSync(join(REPOSITORY, "machines/rootfs/common/opt/cdktf-mesos/lib/role.sh"), "utf8");
   const packages = readFileSync(join(REPOSITORY, "simulation/lab/packages/node.txt"), "utf8")
     .trim()
     .split("\n");

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { FolderImages } from "../../../simulation/project/folder-images/folder-images";
-import { stepEnvironment } from "../../../lib/contracts/step-format";
+import { stepEnvironment } from "../../../lib/contracts/provisioner-format";
 import type { Template } from "../../../client/stacks/template";
 
 /** It has no image "gone", and each build fails. */

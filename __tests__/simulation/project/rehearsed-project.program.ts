@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { App, TerraformLocal, TerraformStack } from "cdktf";
 
 import { scriptDirectory } from "../../../lib/machine/script-directory";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import { METADATA_ADDRESS } from "../../../simulation/lab/metadata-service";
 import { leftBehind } from "../../../simulation/aws/account/leftovers";
 import {

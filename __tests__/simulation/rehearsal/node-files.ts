@@ -1,6 +1,6 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { UserDataFile } from "../../../client/stacks/user-data";
-import { nodeEnv } from "../../../lib/mesos/node/node-user-data";
+import { nodeEnv } from "../../../lib/machine/setup/machine-user-data";
 
 /** The one file of user-data that makes a machine a node of a cluster. */
 export function nodeFiles(settings: Record<string, string>): UserDataFile[] {

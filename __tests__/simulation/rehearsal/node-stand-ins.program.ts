@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync } from "node:fs";
 
-import type { NodeRole } from "../../../lib/mesos/node/node-files";
-import { NODE_SECRETS } from "../../../lib/mesos/node/node-secrets";
+import type { NodeRole } from "../../../lib/machine/setup/machine-files";
+import { NODE_SECRETS } from "../../../lib/machine/setup/machine-secrets";
 import type { Machine } from "../../../simulation/rehearsal/machine";
 import { hostPath } from "../../../simulation/rehearsal/machine-path";
 import { standInForNode } from "../../../simulation/rehearsal/node-stand-ins";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { startRehearsal } from "../../../simulation/rehearsal";
 import { listenOnLoopback, SshClient } from "./ssh-client";
 import { temporaryDirectory } from "./support";
-import { nodeEnv } from "../../../lib/mesos/node/node-user-data";
+import { nodeEnv } from "../../../lib/machine/setup/machine-user-data";
 
 const ADDRESS = "192.0.2.11";
 const HOST = {

@@ -11,7 +11,7 @@ import { NodeCluster } from "./node-cluster";
 
 const RUN = "/run/mesos-router";
 const STATE = "/.well-known/cdktf-mesos/state";
-const ROUTER = join(__dirname, "../../../lib/mesos/access/routes/node");
+const ROUTER = join(__dirname, "../../../machines/scripts/router");
 
 /** Copies that answer with their address and what they were asked, and echo after an upgrade. */
 const COPIES = `

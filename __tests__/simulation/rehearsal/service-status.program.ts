@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 import { NEW_RECORD } from "../../../machines/launcher/model/record";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import { type Rehearsal, startRehearsal } from "../../../simulation/rehearsal";
 import type { Machine } from "../../../simulation/rehearsal/machine";
 import { hostPath } from "../../../simulation/rehearsal/machine-path";

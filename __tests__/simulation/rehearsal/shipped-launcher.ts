@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import type { NodeCluster } from "./node-cluster";
 
 const UPLOAD = "/home/ubuntu/.cdktf-mesos/launcher";

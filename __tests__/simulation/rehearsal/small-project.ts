@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventOutput } from "../../../lib/contracts/step-events";
+import { eventOutput } from "../../../machines/protocol/provisioner-events";
 
 const MODULES = join(__dirname, "../../../node_modules");
 

@@ -1,5 +1,5 @@
 import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
-import { privateKey } from "../../../lib/mesos/ssh/private-key";
+import { privateKey } from "../../../lib/ssh/private-key";
 import type { Template } from "../../../client/stacks/template";
 import { prepareConnections } from "../../../simulation/terraform/prepare-connections";
 import { testStack } from "../../support/stacks";

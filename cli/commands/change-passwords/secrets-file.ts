@@ -1,4 +1,4 @@
-/** Saves a secret in the variables that `lib/mesos/node/changed-secret.ts` declares. */
+/** Saves a secret in the variables that `lib/machine/setup/changed-secret.ts` declares. */
 import { spawnSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import * as fs from "node:fs";

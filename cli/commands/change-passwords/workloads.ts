@@ -1,7 +1,7 @@
 /** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
-import { FORMER_NAMES } from "../../../lib/contracts/requests/former-names";
-import type { Declaration } from "../../../lib/contracts/declaration-format";
-import type { Cause } from "../../../lib/contracts/requests/operations";
+import { FORMER_NAMES } from "../../../machines/protocol/requests/former-names";
+import type { Declaration } from "../../../machines/protocol/declaration-format";
+import type { Cause } from "../../../machines/protocol/requests/operations";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";
 import { NotDeployed } from "../../../client/cluster/not-deployed";

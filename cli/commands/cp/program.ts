@@ -8,6 +8,6 @@ export function agentProgramFile(name: "copy" | "stored-data" | "request-log"): 
   const bundler = join(library, "machines/bundle.js");
   const built = existsSync(bundler)
     ? (require(bundler) as { builtFolder(): string }).builtFolder()
-    : join(library, "lib");
-  return join(built, `machine/upload-bundle/${name}.js`);
+    : join(library, "machines/bundles");
+  return join(built, `sessions/${name}.js`);
 }

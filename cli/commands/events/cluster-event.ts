@@ -1,5 +1,5 @@
-import { withoutEscapes } from "../../../lib/contracts/escapes";
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import { withoutEscapes } from "../../../machines/protocol/escapes";
+import type { ClusterEvent } from "../../../machines/protocol/requests/logs";
 import { localTime } from "../../../client/terminal/past-time";
 
 export type { ClusterEvent };

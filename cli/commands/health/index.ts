@@ -7,7 +7,7 @@ import { askAny } from "../../../client/cluster/launcher";
 import { firstToAnswer, runScript } from "../../../client/cluster/ssh/run";
 import { numberParser } from "../../command-line/parsers";
 import { printReport } from "../../../client/terminal/print";
-import type { ResultOf } from "../../../lib/contracts/requests";
+import type { ResultOf } from "../../../machines/protocol/requests";
 import { serviceHost } from "../../../client/cluster/nodes";
 import { plural } from "../../../lib/contracts/plural";
 import { textTable } from "../../../client/terminal/text";

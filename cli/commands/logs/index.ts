@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { type LogLines, logText } from "../../../lib/contracts/requests/logs";
-import { DROPPED_OUTPUT } from "../../../lib/contracts/script-lines";
+import { type LogLines, logText } from "../../../machines/protocol/requests/logs";
+import { DROPPED_OUTPUT } from "../../../machines/protocol/script-lines";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askJobs, jobNames } from "../../../client/cluster/jobs";

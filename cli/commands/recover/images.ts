@@ -1,5 +1,5 @@
 /** Chooses the digests for the tags of a cluster whose masters are lost: those that its restored backups name. */
-import { pinsIn, type StoredBackup } from "../../../lib/contracts/backup-format";
+import { pinsIn, type StoredBackup } from "../../../machines/protocol/backup-format";
 
 /** A backup that a recovery has chosen. */
 export interface Restored extends Pick<StoredBackup, "time" | "tags"> {

@@ -7,7 +7,7 @@ import { type Change, inputOf } from "../../deploy/summary/changes";
 import { isHostRemoval } from "../../deploy/summary/hosts";
 import { referenceOf } from "../../../client/stacks/template";
 import { COMMAND } from "../../../client/terminal/print";
-import { storedMachines } from "../../../lib/contracts/step-access";
+import { storedMachines } from "../../../lib/contracts/provisioner-access";
 
 /** The folder of a volume on its host. No task can use a `blocked` one until it gets data. */
 export type Content = "data" | "empty" | "blocked" | "missing";

@@ -11,7 +11,7 @@ import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { inSession, type Session } from "../../deploy/session";
 import type { Change } from "../../deploy/summary/changes";
 import { checkOldRecovery, oldFormatMarks, type OldRecovery } from "../../migration/old-commands-recover";
-import { pinsIn } from "../../../lib/contracts/backup-format";
+import { pinsIn } from "../../../machines/protocol/backup-format";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { existingResources, type Plan, type StateResource } from "../../../client/terraform/plan";

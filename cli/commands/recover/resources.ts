@@ -1,8 +1,8 @@
 /** Finds the resources of a stack that a recovery must create again, and those that come before the restore. */
 import { HISTORY_VOLUME } from "../../../lib/contracts/monitoring-names";
 import type { VolumeSpec } from "../../../lib/contracts/task-spec";
-import { storedMachines } from "../../../lib/contracts/step-access";
-import { machinesIn } from "../../../lib/contracts/step-format";
+import { storedMachines } from "../../../lib/contracts/provisioner-access";
+import { machinesIn } from "../../../lib/contracts/provisioner-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";

@@ -13,7 +13,7 @@ import {
   mergedHistory,
   servingAt,
   versionsIn,
-} from "../../../lib/contracts/release-history";
+} from "../../../machines/protocol/release-history";
 import { clusterHelp } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";

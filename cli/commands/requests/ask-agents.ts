@@ -5,8 +5,8 @@ import { onHost } from "../../../client/cluster/ssh/run";
 import { localTime } from "../../../client/terminal/past-time";
 import { COMMAND, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
-import { loaderCommand } from "../../../lib/contracts/program-loader";
-import type { Found, Query } from "../../../lib/contracts/request-log";
+import { loaderCommand } from "../../../machines/protocol/program-loader";
+import type { Found, Query } from "../../../machines/protocol/request-log";
 import { agentProgramFile } from "../cp/program";
 
 /**

@@ -8,7 +8,7 @@ import { serviceNames } from "../../../client/cluster/service-names";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { bitsOf, networkText } from "../../../lib/contracts/networks";
 import type { History } from "../../../lib/contracts/release-format";
-import { mergedHistory, versionsIn } from "../../../lib/contracts/release-history";
+import { mergedHistory, versionsIn } from "../../../machines/protocol/release-history";
 import {
   type Found,
   type Grouping,
@@ -17,7 +17,7 @@ import {
   maskedPath,
   parseLine,
   type Query,
-} from "../../../lib/contracts/request-log";
+} from "../../../machines/protocol/request-log";
 import { clusterHelp } from "../../command-line/help";
 import { numberParser, parser, pastTime } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";

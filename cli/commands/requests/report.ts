@@ -3,7 +3,7 @@ import { localTime } from "../../../client/terminal/past-time";
 import { milliseconds, printable, textTable } from "../../../client/terminal/text";
 import { plural } from "../../../lib/contracts/plural";
 import type { Release } from "../../../lib/contracts/release-format";
-import type { Counts, Found, Grouping, LoggedRequest } from "../../../lib/contracts/request-log";
+import type { Counts, Found, Grouping, LoggedRequest } from "../../../machines/protocol/request-log";
 
 /** The releases that the masters know, by their ids. */
 export type Releases = ReadonlyMap<string, Release>;

@@ -1,4 +1,4 @@
-import type { LastStatus, RunEvent, RunOnce } from "../../../lib/contracts/requests/run-once";
+import type { LastStatus, RunEvent, RunOnce } from "../../../machines/protocol/requests/run-once";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { runOnce, statusText } from "../../../client/cluster/run-once";

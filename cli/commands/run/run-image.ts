@@ -1,6 +1,6 @@
-import { withStartVariable } from "../../../lib/contracts/start-variable";
+import { withStartVariable } from "../../../machines/protocol/start-variable";
 import type { Variable } from "../../../lib/contracts/definition-format";
-import { ONE_OFF_NAME, type OneOffRequest } from "../../../lib/contracts/one-off-format";
+import { ONE_OFF_NAME, type OneOffRequest } from "../../../machines/protocol/one-off-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { launchingMaster, oneOffDefinition, type OneOffImage } from "../../../client/cluster/run-once";
 import { OneRun } from "./one-run";

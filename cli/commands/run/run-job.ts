@@ -1,10 +1,10 @@
-import type { RunEvent } from "../../../lib/contracts/requests/waits";
+import type { RunEvent } from "../../../machines/protocol/requests/waits";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 import { newSignature } from "../../../client/cluster/releases/checkout";
 import { runLine } from "../../../client/cluster/wait-lines";
-import { NOT_RUN } from "../../../lib/contracts/script-lines";
+import { NOT_RUN } from "../../../machines/protocol/script-lines";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 
 /**

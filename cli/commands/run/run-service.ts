@@ -6,7 +6,7 @@ import { newSignature } from "../../../client/cluster/releases/checkout";
 import { launchingMaster } from "../../../client/cluster/run-once";
 import { COMMAND, progress, warn } from "../../../client/terminal/print";
 import { enterTask, type Entry } from "../exec/enter-task";
-import type { OneOffRequest } from "../../../lib/contracts/one-off-format";
+import type { OneOffRequest } from "../../../machines/protocol/one-off-format";
 import { OneRun } from "./one-run";
 import { StartLines } from "./start-lines";
 

@@ -1,4 +1,4 @@
-import type { ReplicaNumbers, ScaleCheck } from "../../../lib/contracts/requests/by-hand";
+import type { ReplicaNumbers, ScaleCheck } from "../../../machines/protocol/requests/by-hand";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 

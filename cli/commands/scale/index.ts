@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { MOST_REPLICAS } from "../../../lib/contracts/definition-format";
 import type { Signature } from "../../../lib/contracts/release-format";
-import type { CheckedService, ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
+import type { CheckedService, ReplicaNumbers } from "../../../machines/protocol/requests/by-hand";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";

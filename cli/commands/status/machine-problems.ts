@@ -1,4 +1,4 @@
-import type { Laggard, MasterFaults } from "../../../lib/contracts/requests/reports";
+import type { Laggard, MasterFaults } from "../../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import type { Answer } from "../../../client/cluster/launcher/masters";

@@ -1,4 +1,4 @@
-import { stoppedRemark } from "../../../lib/contracts/requests/operations";
+import { stoppedRemark } from "../../../machines/protocol/requests/operations";
 import {
   hasCompleted,
   isHealthy,

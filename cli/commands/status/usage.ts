@@ -1,4 +1,4 @@
-import type { TaskUsage } from "../../../lib/contracts/requests/status";
+import type { TaskUsage } from "../../../machines/protocol/requests/status";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askAny } from "../../../client/cluster/launcher";
 import { namesByAddress } from "../../../client/cluster/nodes";

@@ -1,5 +1,5 @@
 /** The ways to a service that a block or maintenance leaves open, by what is deployed. */
-import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { Declaration } from "../../../machines/protocol/declaration-format";
 import { ROUTER_PORTS } from "../../../lib/contracts/ports";
 import { portKey } from "../../../lib/contracts/router";
 

@@ -10,7 +10,7 @@ import { serviceNames } from "../../../client/cluster/service-names";
 import { askRules, blockScope, type KnownRules, ruleText } from "../../../client/cluster/traffic-rules";
 import { readDuration } from "../../../client/terminal/past-time";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
-import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { Declaration } from "../../../machines/protocol/declaration-format";
 import { bitsOf, contains, networkText } from "../../../lib/contracts/networks";
 import {
   entrancesOf,

@@ -1,5 +1,5 @@
 /** Maintenance by the names that services have now. It may have been set for another name, and have followed a route. */
-import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { Declaration } from "../../../machines/protocol/declaration-format";
 import { entrancesOf, extended, servicesOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 
 /** The routes and published ports of a service that a rule closes. */

@@ -10,7 +10,7 @@ import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { readProject } from "../../../client/stacks/stack-files";
 import { allResourcesOf } from "../../../client/stacks/template";
 import { mountsOf, nameOf, recordedServices } from "../../../lib/contracts/data-losses";
-import { loaderCommand } from "../../../lib/contracts/program-loader";
+import { loaderCommand } from "../../../machines/protocol/program-loader";
 import { COMMAND } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { agentProgramFile } from "../cp/program";

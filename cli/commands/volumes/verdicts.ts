@@ -1,6 +1,6 @@
 /** Decides which data on the agents nothing uses. In doubt, data counts as used. */
 import { posix } from "node:path";
-import type { VolumeUse } from "../../../lib/contracts/requests/reports";
+import type { VolumeUse } from "../../../machines/protocol/requests/reports";
 import { liesIn } from "../../../lib/contracts/upload-format";
 import type { Kind, Measured } from "../../../machines/agent/stored-data/messages";
 

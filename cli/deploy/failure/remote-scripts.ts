@@ -1,6 +1,6 @@
 /** The end of `cdktf deploy` after a script on a machine has failed. Terraform's error has only its exit code, and its output may be far above. */
 import * as path from "node:path";
-import { AGAIN } from "../../../client/cluster/steps/ending";
+import { AGAIN } from "../../../client/cluster/provisioners/ending";
 import { readStackOrNothing } from "../../../client/stacks/stack-files";
 import { clusterSummaries } from "../../../client/stacks/template";
 import { printable } from "../../../client/terminal/text";

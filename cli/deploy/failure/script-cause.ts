@@ -1,10 +1,10 @@
-import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
+import { EXIT_CODES } from "../../../machines/protocol/exit-codes";
 import {
   commandsAfter,
   isSuccessLine,
   type StepEvent,
   withEventTexts,
-} from "../../../lib/contracts/step-events";
+} from "../../../machines/protocol/provisioner-events";
 import { COMMAND } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";

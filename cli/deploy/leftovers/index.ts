@@ -14,7 +14,7 @@ import { progress, warn } from "../../../client/terminal/print";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
 import { VOLUME_CLAIMS, type VolumeClaim } from "../../../lib/contracts/claims";
-import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
+import { EXIT_CODES } from "../../../machines/protocol/exit-codes";
 import { FORMAT } from "../../../lib/contracts/format";
 import { deployedClusters, plannedCluster } from "../deployed-clusters";
 import { type Change, changesOf, resourcesOf } from "../summary/changes";

@@ -4,7 +4,7 @@ import { stepInput } from "../../../client/stacks/template";
 import { COMMAND } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { type Claim, isNamesake, statesOf, type VolumeClaim } from "../../../lib/contracts/claims";
-import type { Owner } from "../../../lib/contracts/requests/deploys";
+import type { Owner } from "../../../lib/contracts/owner";
 import { type Change, inputOf, stopsTasks } from "../summary/changes";
 import { stoppedBy } from "../summary/tasks";
 

@@ -3,12 +3,8 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { writeWhole } from "../../../client/system/write-whole";
-import {
-  HAND_OVER_FOLDER,
-  type HandOver,
-  SAVED_RECORDS_MS,
-  savedRecordsFile,
-} from "../../../lib/contracts/hand-over-format";
+import { HAND_OVER_FOLDER, type HandOver } from "../../../machines/protocol/hand-over-format";
+import { SAVED_RECORDS_MS, savedRecordsFile } from "../../../lib/contracts/saved-records";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { onHost } from "../../../client/cluster/ssh/run";

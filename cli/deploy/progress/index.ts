@@ -1,4 +1,4 @@
-import { withEventTexts } from "../../../lib/contracts/step-events";
+import { withEventTexts } from "../../../machines/protocol/provisioner-events";
 import { print } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { withConstructPaths } from "../../../client/stacks/template";

@@ -1,6 +1,6 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
-import type { StepName } from "../../../lib/contracts/step-inputs";
+import type { StepName } from "../../../lib/contracts/provisioner-inputs";
 import {
   allResourcesOf,
   type Block,

@@ -1,4 +1,4 @@
-import { isSuccessLine, type StepEvent } from "../../../lib/contracts/step-events";
+import { isSuccessLine, type StepEvent } from "../../../machines/protocol/provisioner-events";
 import { naturalOrder, printable } from "../../../client/terminal/text";
 import type { ResourceChange, Values } from "../../../client/terraform/plan";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";

@@ -3,7 +3,7 @@ import { declaredName, type EnvironmentScope } from "../../../client/cluster/env
 import { shortDigest } from "../../../client/cluster/pins";
 import { tagIn } from "../../../lib/contracts/image-build";
 import { parseImageName } from "../../../lib/contracts/image-name";
-import type { ListedPin } from "../../../lib/contracts/pin-format";
+import type { ListedPin } from "../../../machines/protocol/pin-format";
 import type { Source } from "./source";
 
 /** An image from a folder, as the target declares it. */

@@ -12,7 +12,7 @@ import { projectEnvironments } from "../../../client/stacks/stack-files";
 import { synthesize } from "../../../client/stacks/synthesize";
 import { progress } from "../../../client/terminal/print";
 import { isEnvironment, PRODUCTION } from "../../../lib/contracts/environment-format";
-import type { ListedPin } from "../../../lib/contracts/pin-format";
+import type { ListedPin } from "../../../machines/protocol/pin-format";
 
 /** The images that an environment runs. */
 export interface Source {

@@ -1,6 +1,6 @@
 /** `restartWith` for a pull. Terraform does not know of digests, so it leaves the followers alone. */
-import { generationAt } from "../../../lib/contracts/generation";
-import type { ListedPin } from "../../../lib/contracts/pin-format";
+import { generationAt } from "../../../machines/protocol/generation";
+import type { ListedPin } from "../../../machines/protocol/pin-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { declaredReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { restartOrder } from "../../../client/cluster/restart-order";

@@ -1,6 +1,6 @@
 /** Decides which services and jobs a pull changes. */
 import type { Found } from "../../../lib/contracts/image-manifest";
-import { isTag, type ListedPin } from "../../../lib/contracts/pin-format";
+import { isTag, type ListedPin } from "../../../machines/protocol/pin-format";
 import type { Pin } from "../../../client/cluster/pins";
 import { UNKNOWN } from "../summary/changes";
 import type { Pull } from "../summary/summary";

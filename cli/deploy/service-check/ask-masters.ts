@@ -1,5 +1,5 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
-import type { ListedPin } from "../../../lib/contracts/pin-format";
+import type { ListedPin } from "../../../machines/protocol/pin-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { HAS_LAUNCHER } from "../../../client/cluster/launcher/entry-point";

@@ -1,6 +1,6 @@
 /** Compares the answers of the masters with the services and jobs of a program. */
-import { isTag } from "../../../lib/contracts/pin-format";
-import type { Cause } from "../../../lib/contracts/requests/operations";
+import { isTag } from "../../../machines/protocol/pin-format";
+import type { Cause } from "../../../machines/protocol/requests/operations";
 import { shortDigest } from "../../../client/cluster/pins";
 import {
   hasCompleted,

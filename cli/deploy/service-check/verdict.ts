@@ -1,5 +1,5 @@
 /** Puts the state of a cluster into words, with the commands to run next. */
-import { stoppedRemark } from "../../../lib/contracts/requests/operations";
+import { stoppedRemark } from "../../../machines/protocol/requests/operations";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { MasterAnswer } from "./ask-masters";
 import type { Finding } from "./findings";

@@ -16,7 +16,7 @@ export function accessItems(changes: readonly Change[], tasks: Tasks): Summary["
 }
 
 function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks: Tasks): Summary["access"] {
-  // The resource from `lib/mesos/workloads/deployment/task-policies.ts` exists only in a stack that uses policies. Once it has left the code, it has no cluster.
+  // The resource from `lib/deployment/task-policies.ts` exists only in a stack that uses policies. Once it has left the code, it has no cluster.
   const records = changes.filter((one) => triggersOf(one).some((side) => "policies" in side));
   const record =
     records.find((one) => one.cluster === cluster) ?? records.find((one) => one.cluster === undefined);

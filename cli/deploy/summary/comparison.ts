@@ -1,5 +1,5 @@
 /** Compares the spec of a service or a job with the one that is deployed. */
-import { isFolderImage, isTag } from "../../../lib/contracts/pin-format";
+import { isFolderImage, isTag } from "../../../machines/protocol/pin-format";
 import { PART_SUFFIX, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { shortDigest } from "../../../client/cluster/pins";

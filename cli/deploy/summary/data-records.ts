@@ -1,4 +1,4 @@
-/** The records of data in a plan, which `lib/mesos/workloads/image-volumes/data-record.ts` declares. */
+/** The records of data in a plan, which `lib/workloads/image-volumes/data-record.ts` declares. */
 import {
   mountMoves,
   mountsOf,

@@ -1,5 +1,5 @@
 /** The services and jobs that the masters have. The state knows nothing of rollbacks and of other stacks. */
-import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { Declaration } from "../../../machines/protocol/declaration-format";
 
 export type { Declaration };
 

@@ -1,4 +1,4 @@
-/** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/mesos/cluster/hosts/host-removal.ts`. */
+/** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/cluster/hosts/host-removal.ts`. */
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, inputOf, triggersOf } from "./changes";
 import type { Candidate, MachineAction } from "./summary";

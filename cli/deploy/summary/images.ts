@@ -7,7 +7,7 @@ import { clustersToAsk } from "./masters";
 import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
-/** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/mesos/workloads/deployment/folder-images.ts`. */
+/** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/deployment/folder-images.ts`. */
 export function imageItems(
   changes: readonly Change[],
   known: readonly string[] = [],

@@ -1,4 +1,4 @@
-import { stoppedText } from "../../../lib/contracts/requests/operations";
+import { stoppedText } from "../../../machines/protocol/requests/operations";
 import { byName, recordedSpecs, triggersOf } from "./changes";
 import { newVolumeHost, withMasters, withState } from "./comparison";
 import { arrival } from "./moves";
@@ -7,7 +7,7 @@ import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChe
 
 type JobItem = Summary["jobs"][number];
 
-/** Finds what a plan does to each job. Their resources are in `lib/mesos/workloads/jobs/install-job.ts`. */
+/** Finds what a plan does to each job. Their resources are in `lib/workloads/jobs/install-job.ts`. */
 export function jobItems(tasks: Tasks): JobItem[] {
   const addressesOfJob = (job?: Job) => addressesOf(job?.version, job?.resource, job?.run, job?.check);
   const staying = tasks.jobs.flatMap((job): JobItem[] => {

@@ -3,7 +3,7 @@ import type { TaskElsewhere } from "../../../lib/contracts/resource-metadata";
 import { type Change, inputOf, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 
-/** Another stack of the program that declares a task, from `lib/mesos/workloads/deployment/teardown.ts`. */
+/** Another stack of the program that declares a task, from `lib/deployment/teardown.ts`. */
 export function declaredElsewhere(
   name: string,
   { metadata: { removes } }: Change,

@@ -11,7 +11,7 @@ interface Opening {
   readonly network: string;
 }
 
-/** From `lib/mesos/cluster/hosts/host-setup.ts`. */
+/** From `lib/cluster/hosts/host-setup.ts`. */
 const HOST_FIREWALL = /^null_resource\.\S+_Firewall_[0-9A-F]{8}$/;
 
 /** Lines that say who may connect afterwards. A first deploy has none. */

@@ -1,5 +1,5 @@
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
-import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
+import { HOLD_SEC } from "../../../machines/protocol/lifecycle-format";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import type { ClusterSummary } from "../../../lib/contracts/summary-format";
 import { byName, type Change, recordedSpecs, stopsTasks, triggersOf } from "./changes";

@@ -7,7 +7,7 @@ import {
   tmpfsOptions,
   UNLIMITED,
 } from "../../../lib/contracts/container-spec";
-import type { Routes } from "../../../lib/contracts/declaration-format";
+import type { Routes } from "../../../machines/protocol/declaration-format";
 import { REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
 import { FILE_PREFIX, IMAGE_VOLUMES_PATH, WORD_PREFIX } from "../../../lib/contracts/definition-format";
 import {

@@ -15,7 +15,7 @@ export interface Task {
   /** Its Terraform values may be sensitive, or `UNKNOWN`. */
   readonly spec: TaskSpec;
   readonly amendment: Amendment;
-  /** The resource that installs it, from `lib/mesos/workloads/mesos-task.ts` or `lib/mesos/workloads/jobs/install-job.ts`. */
+  /** The resource that installs it, from `lib/workloads/mesos-task.ts` or `lib/workloads/jobs/install-job.ts`. */
   readonly resource: Change;
   /** The resource in whose triggers the state has its last spec. That may have another construct id. */
   readonly old?: Change;
@@ -48,7 +48,7 @@ export interface Tasks {
   readonly jobs: readonly Job[];
   /** The services, and then the jobs. */
   readonly all: readonly Job[];
-  /** The resource that stops a service or job when it is destroyed, from `lib/mesos/workloads/deployment/teardown.ts`. */
+  /** The resource that stops a service or job when it is destroyed, from `lib/deployment/teardown.ts`. */
   readonly teardownOf: (name: string, cluster: string | undefined) => Change | undefined;
   /** Services and jobs that go, by their names. */
   readonly leaving: readonly Leaving[];

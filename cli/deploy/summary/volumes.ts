@@ -16,7 +16,7 @@ export interface Volume extends Candidate<DataAction> {
 
 type Effect = Pick<Volume, "action" | "detail">;
 
-/** The deployed volumes of a plan. Each has a resource that releases it, from `lib/mesos/workloads/volumes/volumes.ts`, and may have a disk. */
+/** The deployed volumes of a plan. Each has a resource that releases it, from `lib/task/volumes/volumes.ts`, and may have a disk. */
 export function volumesOf(changes: readonly Change[], machines: readonly Machine[]): Volume[] {
   const disks = new Map<string, Change>();
   const removals = new Map<string, Change>();

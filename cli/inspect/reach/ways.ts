@@ -9,7 +9,7 @@ import type { Answer, Target } from "./task-question";
 /** The other end of a way, as `--from` names it. */
 export const OUTSIDE = "outside";
 
-/** `lib/mesos/cluster/hosts/host-firewall.ts` accepts these from any address. */
+/** `lib/cluster/hosts/host-firewall.ts` accepts these from any address. */
 const OF_HOSTS = "hosts: SSH, ping, DHCP and, with several hosts, Weave: open to EVERYONE";
 
 /** A heading, and a sorted line for each way to a cluster or to one of its tasks. No lines if there is no way. */

@@ -1,6 +1,6 @@
 /** Starts `bin/api` on a master. */
 import { FOLDER_FILE, FOLDER_UNIT } from "../../../lib/contracts/file-paths";
-import { LIGHT_OPTION } from "../../../lib/contracts/requests/messages";
+import { LIGHT_OPTION } from "../../../machines/protocol/requests/messages";
 import type { ChannelListener } from "./session";
 
 /** Shell expression for the launcher's folder on a master. */

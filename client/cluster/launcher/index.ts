@@ -1,5 +1,5 @@
 /** The launchers of a cluster, as commands use them. */
-import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import type { ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
 import { withOldLaunchers } from "../../../cli/migration/old-launcher";
 import type { DeployedCluster } from "../deployed-cluster";
 import { missingProgram } from "../ssh/run";

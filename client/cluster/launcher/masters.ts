@@ -1,4 +1,4 @@
-import type { ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import type { ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
 import { COMMAND } from "../../terminal/print";
 import { LauncherError, type Listeners } from "./session";
 

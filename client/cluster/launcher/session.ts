@@ -1,19 +1,19 @@
 import { parsed } from "../../../lib/contracts/attempt";
-import type { Declaration } from "../../../lib/contracts/declaration-format";
+import type { Declaration } from "../../../machines/protocol/declaration-format";
 import { FORMAT } from "../../../lib/contracts/format";
-import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
+import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
 import {
   FORMER_NAMES,
   UNKNOWN_REQUEST,
   withFormerFields,
-} from "../../../lib/contracts/requests/former-names";
+} from "../../../machines/protocol/requests/former-names";
 import type {
   CancelMessage,
   ErrorCode,
   LauncherMessage,
   LogTopic,
   RequestMessage,
-} from "../../../lib/contracts/requests/messages";
+} from "../../../machines/protocol/requests/messages";
 import { operationId } from "../../system/current-operation";
 
 /** Why a request has no answer. */

@@ -1,4 +1,4 @@
-import type { RequestName } from "../../../lib/contracts/requests";
+import type { RequestName } from "../../../machines/protocol/requests";
 import type { Ask } from "./masters";
 import { type OpenChannel, Session } from "./session";
 

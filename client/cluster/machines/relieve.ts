@@ -1,4 +1,4 @@
-import type { AgentRequests } from "../../../lib/contracts/requests/by-hand";
+import type { AgentRequests } from "../../../machines/protocol/requests/by-hand";
 import type { DeployedCluster } from "../deployed-cluster";
 import { mastersOf } from "../launcher";
 import { PRIVATE_ADDRESS } from "../nodes";

@@ -6,7 +6,7 @@ import {
   commitWord,
   type LiveTask,
 } from "../../../lib/contracts/release-format";
-import type { LiveCommits } from "../../../lib/contracts/requests/releases";
+import type { LiveCommits } from "../../../machines/protocol/requests/releases";
 import { localTime } from "../../terminal/past-time";
 import { printable } from "../../terminal/text";
 import { type Checkout, newSignature, repositoriesOf } from "./checkout";

@@ -1,5 +1,5 @@
 import { StringDecoder } from "node:string_decoder";
-import { BEGIN_LINE } from "../../../lib/contracts/ssh-sessions";
+import { BEGIN_LINE } from "../../../machines/protocol/ssh-sessions";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
 export const NO_SHELL =

@@ -6,7 +6,7 @@ import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
 import { isAlive } from "../../system/is-alive";
 import type { KeyAgent } from "../deployed-cluster";
-import { report } from "../steps/report";
+import { report } from "../provisioners/report";
 import { explainRefusal, type Refusal, refusalIn } from "./changed-host-key";
 import type { Route } from "./login";
 import { NO_SHELL } from "./login-shell";

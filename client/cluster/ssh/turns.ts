@@ -4,7 +4,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { TURN_MS } from "../../../lib/contracts/ssh-sessions";
+import { TURN_MS } from "../../../machines/protocol/ssh-sessions";
 
 /** Printed by `ASK_LIMIT`. */
 export const LIMITS = "limits connections";

@@ -1,5 +1,5 @@
 /** Describes backups for people. */
-import { isCutOff, isDatedAhead } from "../../../lib/contracts/backup-format";
+import { isCutOff, isDatedAhead } from "../../../machines/protocol/backup-format";
 import { ageText, localTime } from "../../terminal/past-time";
 import { printable, textTable } from "../../terminal/text";
 import { EMPTY, type Identity, identityIn, tagValue, UNTAGGED } from "./backup-choice";

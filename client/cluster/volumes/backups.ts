@@ -1,6 +1,6 @@
 /** Finds the backups of a volume, and unpacks one on its agent. */
 import { randomBytes } from "node:crypto";
-import { hasUnknownOrder, isCutOff, newestOfAll, SEALED } from "../../../lib/contracts/backup-format";
+import { hasUnknownOrder, isCutOff, newestOfAll, SEALED } from "../../../machines/protocol/backup-format";
 import { progress, warn } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { Interrupted } from "../ssh/stream";

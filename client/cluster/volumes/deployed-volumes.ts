@@ -41,7 +41,7 @@ export function declaredVolumes({ output = {} }: Template, cluster = ""): Deploy
   );
 }
 
-/** The `uploads` of a volume, from the outputs of `lib/mesos/workloads/volumes/uploads/volume-upload.ts`. */
+/** The `uploads` of a volume, from the outputs of `lib/task/volumes/uploads/volume-upload.ts`. */
 export function uploadsIn(
   outputs: object,
   { folder }: DeployedVolume,
@@ -83,7 +83,7 @@ export function foldersOnAws({ volumes = [] }: WithVolumes): DeployedVolume[] {
   return volumes.filter(({ machine, disk }) => machine !== undefined && disk === undefined);
 }
 
-/** Names of the volumes that a plan removes. The resource `Kept` of `lib/mesos/workloads/volumes/volumes.ts` has a key for each. */
+/** Names of the volumes that a plan removes. The resource `Kept` of `lib/task/volumes/volumes.ts` has a key for each. */
 export function removedVolumes({ resource_changes: changes = [] }: Plan): string[] {
   return changes
     .filter(({ change }) => change.actions.join() === "delete")

@@ -1,7 +1,7 @@
 /** The repositories of deployed `VolumeBackup` jobs. restic runs on the agent, because only that may have their paths, keys and network. */
 import { text } from "node:stream/consumers";
 import { repositoryFolder } from "../../../lib/contracts/backup-job";
-import type { BackupCommand, BackupVariable } from "../../../lib/contracts/requests/reports";
+import type { BackupCommand, BackupVariable } from "../../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "../deployed-cluster";
 import { askAny } from "../launcher";
 import { NotDeployed } from "../not-deployed";

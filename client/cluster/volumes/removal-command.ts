@@ -1,4 +1,4 @@
-import type { VolumeRemoval } from "../../../lib/contracts/deploy-steps";
+import type { VolumeRemoval } from "../../../lib/contracts/deploy-provisioners";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
 /** A destroy does not update the script `volumes`, and earlier ones know only this word. */

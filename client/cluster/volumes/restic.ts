@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
-import { isCutOff, type StoredBackup, tagsOfNext } from "../../../lib/contracts/backup-format";
+import { isCutOff, type StoredBackup, tagsOfNext } from "../../../machines/protocol/backup-format";
 import { progress } from "../../terminal/print";
 import { feed, outputOf, type Stream, streamOf } from "../ssh/stream";
 import type { DeployedCluster } from "../deployed-cluster";

@@ -18,7 +18,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { feed, outputOf, streamOf, streamOn } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 
-/** An upload of `lib/mesos/workloads/volumes/uploads/volume-upload.ts`. */
+/** An upload of `lib/task/volumes/uploads/volume-upload.ts`. */
 export interface DeclaredUpload {
   /** Address of the resource that uploads it. */
   readonly address: string;

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
-import { EXIT_CODES } from "../../../lib/contracts/exit-codes";
+import { EXIT_CODES } from "../../../machines/protocol/exit-codes";
 import { print, warn } from "../../terminal/print";
 import { commandAdvice } from "../command-advice";
 import type { DeployedCluster } from "../deployed-cluster";

@@ -10,7 +10,7 @@ import { MachineFolder } from "../machine-folder";
 import { memoryKiB } from "../measured-process";
 import { AGENT_LOGIN } from "./counting-mesos";
 import type { ByUnit, Memory } from "./figures";
-import { installRouter, LIBRARY, ROUTER } from "./routed-master";
+import { installRouter, MACHINES, ROUTER } from "./routed-master";
 
 export const AGENT = "10.0.0.1";
 
@@ -33,7 +33,7 @@ export class MeasuredAgent extends MachineFolder {
     super(folder);
     const copy = (from: string, to: string) =>
       fs.cpSync(from, this.path(to), { recursive: true, dereference: true });
-    for (const part of ["common", "agent"]) copy(`${LIBRARY}/machine/rootfs/${part}`, "");
+    for (const part of ["common", "agent"]) copy(`${MACHINES}/rootfs/${part}`, "");
     installRouter(this);
     copy(this.path(`${ROUTER}/systemd`), "etc/systemd/system");
     // A copy, so that the agent shares its pages with no other process of this computer.

@@ -13,7 +13,7 @@ import { GENERATION, type Labels, PORT } from "../large-cluster";
 import { SCRIPTS } from "../launcher/launchers";
 import type { MachineFolder } from "../machine-folder";
 
-export const LIBRARY = join(__dirname, "../../../lib");
+export const MACHINES = join(__dirname, "../../../machines");
 export const ROUTER = "opt/cdktf-mesos/router";
 const SECRET = "bench";
 const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
@@ -46,7 +46,7 @@ function routesOf(name: string, path = ""): string {
 }
 
 export function installRouter(machine: MachineFolder): void {
-  cpSync(`${LIBRARY}/mesos/access/routes/node`, machine.path(ROUTER), { recursive: true });
+  cpSync(`${MACHINES}/scripts/router`, machine.path(ROUTER), { recursive: true });
   machine.write("etc/cdktf-mesos/router/secret", `${SECRET}\n`);
   machine.write("etc/cdktf-mesos/router/settings.json", '{"behindHttps":false}');
 }

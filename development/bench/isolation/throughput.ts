@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { HOST_MTU } from "../../../lib/mesos/cluster/hosts/host-plan";
+import { HOST_MTU } from "../../../lib/cluster/hosts/host-plan";
 import type { KernelAgent } from "../../kernel-agent/kernel-agent";
 import { PORT } from "../large-cluster";
 import type { Pair, Transfers } from "./isolation-report";

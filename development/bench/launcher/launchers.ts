@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
+import { launcherFolder } from "../../../lib/deployment/launcher-folder";
 import { LABELS } from "../../../lib/contracts/definition-format";
 import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { GENERATION, hashOf } from "../large-cluster";
@@ -12,7 +12,7 @@ import { type BenchMesos, MASTER } from "./bench-mesos";
 export const STEADY_SEC = 5;
 
 /** The launcher's folder in that of its machine. */
-export const SCRIPTS = "lib/mesos/launcher";
+export const SCRIPTS = "machines/scripts/launcher";
 
 /** A folder with a launcher and all its files. */
 export class LauncherMachine extends MachineFolder {

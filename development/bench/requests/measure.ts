@@ -6,10 +6,10 @@ import { measureSearches } from "./searches";
 import { measureThroughput } from "./throughput";
 
 async function measure(folder: string): Promise<RequestFigures> {
-  const bundles = `${builtFolder()}/machine`;
+  const bundles = builtFolder();
   return {
-    searches: measureSearches(`${folder}/searched`, `${bundles}/upload-bundle/request-log.js`),
-    throughput: await measureThroughput(folder, `${bundles}/bundles/agent.js`),
+    searches: measureSearches(`${folder}/searched`, `${bundles}/sessions/request-log.js`),
+    throughput: await measureThroughput(folder, `${bundles}/programs/agent.js`),
   };
 }
 

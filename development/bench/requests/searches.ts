@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { readFileSync, utimesSync } from "node:fs";
-import { type Found, LOG_FOLDER, LOG_MIB, type Query } from "../../../lib/contracts/request-log";
+import { type Found, LOG_FOLDER, LOG_MIB, type Query } from "../../../machines/protocol/request-log";
 import { LogLines } from "../../../machines/agent/request-log/lines";
 import { listFiles, LogFiles } from "../../../machines/agent/request-log/system/log-files";
 import { median } from "../median";

@@ -3,9 +3,9 @@ import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync 
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { LOG_FOLDER } from "../../../lib/contracts/request-log";
+import { LOG_FOLDER } from "../../../machines/protocol/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
-import { openPipe } from "../../../lib/contracts/named-pipe";
+import { openPipe } from "../../../machines/protocol/named-pipe";
 import { haproxyConfiguration } from "../../../machines/agent/routes/haproxy-configuration";
 import { routerPaths } from "../../../machines/agent/routes/paths";
 import { median } from "../median";
@@ -20,7 +20,7 @@ export interface Throughput {
   readonly logged: number;
 }
 
-const ROUTER = join(__dirname, "../../../lib/mesos/access/routes/node");
+const ROUTER = join(__dirname, "../../../machines/scripts/router");
 const [PAIRS, PLAIN_PORT, LOGGING_PORT, TASK_PORT] = [21, 81, 82, 3000];
 
 const LEAST_REQUESTS = 1000;

@@ -1,8 +1,8 @@
 import type { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { CLUSTER_TAG } from "../../contracts/aws-tags";
-import { namesakes } from "../../mesos/cluster/live-cluster-rules/same-name";
-import { waitFor } from "../../mesos/ssh/private-key";
+import { namesakes } from "../../cluster/live-cluster-rules/same-name";
+import { waitFor } from "../../ssh/private-key";
 import { TerraformData } from "../../private/terraform-data";
 import { SETTINGS_RECORD } from "./settings-check";
 import type { Settings } from "../settings/settings";

@@ -1,7 +1,7 @@
 import { isObject } from "../../contracts/attempt";
 import { type AptPackage, ArtifactSource, type DownloadOptions } from "../../machine/artifact-source";
-import type { NodeArtifacts } from "../../mesos/node/node-artifacts";
-import type { NodeOptions } from "../../mesos/node/node-options";
+import type { NodeArtifacts } from "../../machine/setup/machine-artifacts";
+import type { NodeOptions } from "../../machine/setup/machine-options";
 import { type Keys, listOf, objectOf, optional, refusal } from "./kinds";
 
 /** Sources from which machines install their components, as set in cdktf.json. */

@@ -1,6 +1,6 @@
 import { MachineImage } from "../../machine/machine-image";
 import { oneOf } from "./kinds";
-import { Protection } from "../../mesos/workloads/task-properties/protection-options";
+import { Protection } from "../../task/properties/protection-options";
 
 /** The image of each value of the setting `machineSystem`. */
 const IMAGES = {

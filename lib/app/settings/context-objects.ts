@@ -1,6 +1,6 @@
-import type { AgentGroupProps, ScalingGroupProps } from "../../mesos/cluster/aws/agent-group";
-import { OutboundProtocol, type OutboundRule } from "../../mesos/access/firewall/outbound-rule";
-import type { ClusterHost } from "../../mesos/cluster/hosts/cluster-host";
+import type { AgentGroupProps, ScalingGroupProps } from "../../cluster/aws/agent-group";
+import { OutboundProtocol, type OutboundRule } from "../../access/firewall/outbound-rule";
+import type { ClusterHost } from "../../cluster/hosts/cluster-host";
 import type { NetworkAttributes } from "../../network/imported-network";
 import {
   type Keys,

@@ -1,4 +1,4 @@
-import type { MesosCluster } from "../../mesos/cluster/aws/mesos-cluster";
+import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import type { GroupSettings } from "./context-objects";
 
 /**

@@ -1,5 +1,5 @@
-import { nameOf } from "../../mesos/ssh/mesos-host";
-import type { SshAccess } from "../../mesos/ssh/ssh-access";
+import { nameOf } from "../../ssh/mesos-host";
+import type { SshAccess } from "../../ssh/ssh-access";
 import type { HostSettings, JumpHost } from "./context-objects";
 import { type Context, OTHER_KEYS, readKey } from "./read-settings";
 import { type ContextName, defaultOf, envName, SCHEMA } from "./schema";

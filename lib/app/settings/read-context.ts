@@ -1,4 +1,4 @@
-import type { OutboundRule } from "../../mesos/access/firewall/outbound-rule";
+import type { OutboundRule } from "../../access/firewall/outbound-rule";
 import type { ArtifactSettings } from "./artifact-settings";
 import type { GroupSettings, HostSettings } from "./context-objects";
 import { readHosts, settingsWithHosts } from "./host-settings";

@@ -1,7 +1,7 @@
 import { Fn, propertyAccess, type TerraformRemoteState, Token } from "cdktf";
-import type { HostCluster } from "../../mesos/cluster/hosts/host-cluster";
-import type { MesosCluster } from "../../mesos/cluster/aws/mesos-cluster";
-import { machineOutput, type MesosHost } from "../../mesos/ssh/mesos-host";
+import type { HostCluster } from "../../cluster/hosts/host-cluster";
+import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
+import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
 import type { Settings } from "../settings/settings";
 
 /** Name of the output of `mesos` from which `sock-shop` learns of the cluster. It contains no secret. */

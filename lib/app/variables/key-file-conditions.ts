@@ -1,5 +1,5 @@
 import type { TerraformVariableValidationConfig } from "cdktf";
-import { fileText, keyIn } from "../../mesos/ssh/private-key";
+import { fileText, keyIn } from "../../ssh/private-key";
 
 /**
  * Matches private keys with a passphrase. PEM mentions the encryption in words. OpenSSH's format names the cipher; without a

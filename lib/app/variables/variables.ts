@@ -1,5 +1,5 @@
 import { Fn, Op, ref, TerraformStack, TerraformVariable, type TerraformVariableConfig, Token } from "cdktf";
-import type { SshAccess } from "../../mesos/ssh/ssh-access";
+import type { SshAccess } from "../../ssh/ssh-access";
 import { regionConditions } from "../settings/tags-and-zones";
 import { monitoringVariables } from "../settings/monitoring-settings";
 import type { Settings } from "../settings/settings";

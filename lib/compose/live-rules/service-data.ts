@@ -1,5 +1,5 @@
-import { programMounts, volumeNameOf } from "../../mesos/workloads/image-volumes/data-record";
-import type { IVolume } from "../../mesos/workloads/volumes/volume";
+import { programMounts, volumeNameOf } from "../../workloads/image-volumes/data-record";
+import type { IVolume } from "../../task/volumes/volume";
 import { ComposeMount } from "../planning/compose-service-options";
 import { takenPaths } from "../planning/image-volumes";
 import type { PlannedMount } from "../planning/mounts";

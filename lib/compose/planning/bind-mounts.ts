@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { attempt } from "../../contracts/attempt";
 import type { MountTraits } from "../../contracts/task-spec";
-import type { VolumeUploadProps } from "../../mesos/workloads/volumes/uploads/volume-upload";
+import type { VolumeUploadProps } from "../../task/volumes/uploads/volume-upload";
 import type { Level, Topic } from "../reading/findings";
 import { ComposeMount } from "./compose-service-options";
 import type { ComposeService } from "./service";

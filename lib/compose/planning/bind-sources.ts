@@ -5,13 +5,8 @@ import { basename, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { attempt } from "../../contracts/attempt";
 import { SECRETS_FOLDER } from "../../contracts/file-paths";
-import { secretRules, withoutPlans } from "../../mesos/workloads/images/secret-files";
-import {
-  exceedsLimits,
-  FILE_LIMITS,
-  listSource,
-  sizeOf,
-} from "../../mesos/workloads/task-properties/file-source";
+import { secretRules, withoutPlans } from "../../task/images/secret-files";
+import { exceedsLimits, FILE_LIMITS, listSource, sizeOf } from "../../task/properties/file-source";
 import { statsOf } from "../../private/file-kind";
 
 const WITHHELD = [

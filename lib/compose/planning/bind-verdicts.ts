@@ -1,7 +1,7 @@
 /** Decides where each bind goes. Only the Compose file decides what is kept, so no computer can hide data that another has deployed. */
 import { join } from "node:path";
-import { TaskFile } from "../../mesos/workloads/task-properties/task-file";
-import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
+import { TaskFile } from "../../task/properties/task-file";
+import { listSource } from "../../task/volumes/uploads/source-files";
 import type { SecretSources } from "../../private/secret-sources";
 import type { Project } from "../reading/model";
 import { own } from "../reading/tree";

@@ -1,4 +1,4 @@
-import { BuildSecret, type BuildSecretSource } from "../../mesos/workloads/images/build-secret";
+import { BuildSecret, type BuildSecretSource } from "../../task/images/build-secret";
 import { NO_FILE } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content } from "../reading/model";

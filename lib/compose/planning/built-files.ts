@@ -1,8 +1,8 @@
 /** Compares the mounts of a service with what its Dockerfile puts into the image. */
 import * as fs from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
-import { DockerIgnore } from "../../mesos/workloads/images/docker-ignore";
-import { type BuildStep, readDockerfile } from "../../mesos/workloads/images/dockerfile";
+import { DockerIgnore } from "../../task/images/docker-ignore";
+import { type BuildStep, readDockerfile } from "../../task/images/dockerfile";
 import type { Service } from "../reading/model";
 import { type Bind } from "./bind-mounts";
 import { buildOptions } from "./images";

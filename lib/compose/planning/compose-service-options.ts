@@ -1,16 +1,16 @@
-import type { HealthCheck } from "../../mesos/workloads/task-properties/health-check";
-import type { LimitOptions } from "../../mesos/workloads/task-properties/limit-options";
-import type { MountOptions } from "../../mesos/workloads/task-properties/mount-options";
-import type { ProcessOptions } from "../../mesos/workloads/task-properties/process-options";
-import type { ClusterAccess, Protection } from "../../mesos/workloads/task-properties/protection-options";
-import type { PublishedPort } from "../../mesos/workloads/task-properties/published-port";
-import type { TaskAutoscaling } from "../../mesos/workloads/task-properties/task-autoscaling";
-import type { ITaskRole } from "../../mesos/workloads/task-properties/i-task-role";
-import type { TaskLink } from "../../mesos/workloads/task-properties/task-link";
-import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
-import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
-import type { TaskVolume } from "../../mesos/workloads/task-properties/task-volume";
-import type { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
+import type { HealthCheck } from "../../task/properties/health-check";
+import type { LimitOptions } from "../../task/properties/limit-options";
+import type { MountOptions } from "../../task/properties/mount-options";
+import type { ProcessOptions } from "../../task/properties/process-options";
+import type { ClusterAccess, Protection } from "../../task/properties/protection-options";
+import type { PublishedPort } from "../../task/properties/published-port";
+import type { TaskAutoscaling } from "../../task/properties/task-autoscaling";
+import type { ITaskRole } from "../../task/properties/i-task-role";
+import type { TaskLink } from "../../task/properties/task-link";
+import type { TaskRoute } from "../../task/properties/task-route";
+import type { TaskSecret } from "../../task/properties/task-secret";
+import type { TaskVolume } from "../../task/properties/task-volume";
+import type { UpdateStrategy } from "../../task/properties/update-strategy";
 
 /** How a mount of a Compose file is provided. */
 export enum ComposeMount {

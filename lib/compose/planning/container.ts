@@ -1,9 +1,9 @@
 /** The container of a service: its process 1, its rights, and the names of its replicas. */
-import { CONTAINER } from "../../mesos/workloads/task-properties/task-rules";
+import { CONTAINER } from "../../task/properties/task-rules";
 import type { Init } from "../../contracts/container-spec";
 import { REPLICAS_PREFIX } from "../../contracts/container-format";
-import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
-import { MOST_ALIASES } from "../../mesos/workloads/task-properties/name-checks";
+import { capabilityName, DEFAULT_CAPABILITIES } from "../../task/properties/limit-checks";
+import { MOST_ALIASES } from "../../task/properties/name-checks";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
 import { limitsOf, outputOf } from "./restrictions";

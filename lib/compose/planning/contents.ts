@@ -1,6 +1,6 @@
 /** The `secrets` and `configs` of a service, which become files. */
 import { posix } from "node:path";
-import type { TaskFileOptions } from "../../mesos/workloads/task-properties/task-file";
+import type { TaskFileOptions } from "../../task/properties/task-file";
 import { LARGEST_FILE_KIB, NO_FILE, readBytes } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";

@@ -1,9 +1,9 @@
 /** The variables that a Compose file gives to a service, and their limits. */
-import { VARIABLE_NAME } from "../../mesos/workloads/task-properties/text-checks";
+import { VARIABLE_NAME } from "../../task/properties/text-checks";
 import { Unreadable } from "../reading/findings";
 import { find, membersOf, type Tree } from "../reading/tree";
 import type { ComposeService } from "./service";
-import { MOST_SECRET_BYTES } from "../../mesos/workloads/task-properties/task-secret";
+import { MOST_SECRET_BYTES } from "../../task/properties/task-secret";
 
 /** Most variables of a service. */
 export const MOST_VARIABLES = 1000;

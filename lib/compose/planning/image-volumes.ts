@@ -11,21 +11,21 @@ import {
   placeObstacle,
   replicaObstacle,
   storeFolder,
-} from "../../mesos/workloads/image-volumes/store";
-import { withUndeclaredData } from "../../mesos/workloads/image-volumes/undeclared-data";
+} from "../../workloads/image-volumes/store";
+import { withUndeclaredData } from "../../workloads/image-volumes/undeclared-data";
 import {
   databaseImageOf,
   type ImageUse,
   isCache,
   isIdle,
   knownVolumes,
-} from "../../mesos/workloads/image-volumes/volume-contents";
-import type { IVolume } from "../../mesos/workloads/volumes/volume";
+} from "../../workloads/image-volumes/volume-contents";
+import type { IVolume } from "../../task/volumes/volume";
 import { ComposeMount } from "./compose-service-options";
 import { borrowedMounts, type PlannedMount } from "./mounts";
 import type { ComposeService, Properties } from "./service";
-import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
-import { lookUpImages } from "../../mesos/workloads/images/lookup/image-sources";
+import type { ImageCatalog } from "../../task/images/lookup/image-catalog";
+import { lookUpImages } from "../../task/images/lookup/image-sources";
 import { dockerfileOf, type ServiceImages } from "./images";
 
 /** Where a service keeps the volumes of its image. */

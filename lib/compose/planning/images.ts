@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { attempt } from "../../contracts/attempt";
-import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
-import { ImageFolder } from "../../mesos/workloads/images/task-image";
-import type { BuildSecret } from "../../mesos/workloads/images/build-secret";
+import { type DockerfileImage, readDockerfile } from "../../task/images/dockerfile";
+import { ImageFolder } from "../../task/images/task-image";
+import type { BuildSecret } from "../../task/images/build-secret";
 import { decodeText } from "../../contracts/text-file";
 import { find, membersOf, plain, type Tree } from "../reading/tree";
 import { hasPassword, isSecretName } from "../../private/passwords";

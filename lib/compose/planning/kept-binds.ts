@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { basename, join, posix, relative } from "node:path";
 import type { MountTraits } from "../../contracts/task-spec";
-import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
+import { listSource } from "../../task/volumes/uploads/source-files";
 import {
   type Bind,
   hasFiles,

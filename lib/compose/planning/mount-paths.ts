@@ -1,5 +1,5 @@
 /** The paths in a container at which a task can mount nothing. */
-import { reservedPathAt } from "../../mesos/workloads/task-properties/task-volume";
+import { reservedPathAt } from "../../task/properties/task-volume";
 
 const FIXES: Readonly<Record<string, string>> = {
   "/etc/hosts": "put its lines into extra_hosts",

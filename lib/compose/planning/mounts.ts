@@ -2,8 +2,8 @@
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
 import type { MountTraits } from "../../contracts/task-spec";
-import { OWNER } from "../../mesos/workloads/task-properties/mount-checks";
-import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../mesos/workloads/task-definitions/mount-info";
+import { OWNER } from "../../task/properties/mount-checks";
+import { TMPFS_FLAGS, type TmpfsWithFlags } from "../../task/definition/mount-info";
 import { ComposeMount } from "./compose-service-options";
 import { type Level, pathFrom, type Topic } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";

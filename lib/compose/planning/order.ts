@@ -1,5 +1,5 @@
 /** Which services are jobs, what each waits for, and when it starts again. */
-import { startsAfter, type TaskLink } from "../../mesos/workloads/task-properties/task-link";
+import { startsAfter, type TaskLink } from "../../task/properties/task-link";
 import { find, own, plain, type Path } from "../reading/tree";
 import { listeningPorts, sharesNetwork } from "./network";
 import type { ComposeService, Properties } from "./service";

@@ -1,6 +1,6 @@
 /** The key `deploy.placement`. Tasks cannot choose their agents by a condition, so each constraint must hold for all of them. */
 import type { IConstruct } from "constructs";
-import { type AgentPool, kindsOf } from "../../mesos/workloads/placement/agent-pool";
+import { type AgentPool, kindsOf } from "../../task/placement/agent-pool";
 import { mostReplicasOf } from "./resources";
 import type { ComposeService, Properties } from "./service";
 

@@ -1,4 +1,4 @@
-import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties/task-rules";
+import { DEFAULT_START_TIMEOUT_SEC } from "../../task/properties/task-rules";
 import { sha256 } from "../../contracts/hash";
 import type { SecretSources } from "../../private/secret-sources";
 import type { ComposeServiceOptions } from "./compose-service-options";
@@ -12,7 +12,7 @@ import { chosen, reportFates } from "./choice";
 import { composeFilesOf, ServiceImages } from "./images";
 import { containerPrefixOf, withContainer } from "./container";
 import { grantedFiles, type PlannedFile } from "./contents";
-import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
+import type { ImageCatalog } from "../../task/images/lookup/image-catalog";
 import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
 import { placementOf } from "./placement";

@@ -1,6 +1,6 @@
 /** The program of a service, its user, and its health check. */
-import { HealthCheck, type HealthCheckOptions } from "../../mesos/workloads/task-properties/health-check";
-import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties/task-rules";
+import { HealthCheck, type HealthCheckOptions } from "../../task/properties/health-check";
+import { DEFAULT_START_TIMEOUT_SEC } from "../../task/properties/task-rules";
 import type { ServiceSecrets } from "./secrets";
 import type { ComposeService, Properties } from "./service";
 import { posix } from "node:path";

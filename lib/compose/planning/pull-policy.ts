@@ -1,5 +1,5 @@
 /** Decides between `image` and `build`. Source: https://github.com/docker/compose/blob/main/pkg/compose/pull.go */
-import type { ImageCatalog } from "../../mesos/workloads/images/lookup/image-catalog";
+import type { ImageCatalog } from "../../task/images/lookup/image-catalog";
 import type { ImageConfiguration } from "../../contracts/lookup/image-configuration";
 import type { Findings, Level } from "../reading/findings";
 import { find, mapServices, membersOf, type Tree, withMember } from "../reading/tree";

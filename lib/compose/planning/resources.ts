@@ -1,6 +1,6 @@
 /** The size of a service, and its replicas. */
-import { neededMiB } from "../../mesos/workloads/task-properties/image-memory";
-import { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
+import { neededMiB } from "../../task/properties/image-memory";
+import { UpdateStrategy } from "../../task/properties/update-strategy";
 import type { ComposeService, Properties } from "./service";
 import { type StatedMemory, statedMemory } from "./stated-memory";
 

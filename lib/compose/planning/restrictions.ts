@@ -1,6 +1,6 @@
 /** The keys that tighten a service beyond its rights and its memory. Each is enforced or refused. */
 import type { ContainerSpec } from "../../contracts/container-spec";
-import { Protection } from "../../mesos/workloads/task-properties/protection-options";
+import { Protection } from "../../task/properties/protection-options";
 import type { Project } from "../reading/model";
 import { KEPT_OUTPUT } from "../reading/service-keys";
 import { own } from "../reading/tree";

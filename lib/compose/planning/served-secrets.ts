@@ -2,8 +2,8 @@
 import { globSync, readFileSync } from "node:fs";
 import { basename, join, posix, relative } from "node:path";
 import { attempt } from "../../contracts/attempt";
-import { builtContainer } from "../../mesos/workloads/images/copied-files";
-import type { UploadSecrets } from "../../mesos/workloads/volumes/uploads/volume-upload";
+import { builtContainer } from "../../task/images/copied-files";
+import type { UploadSecrets } from "../../task/volumes/uploads/volume-upload";
 import { isWithin, statsOf } from "../../private/file-kind";
 import { hasPasswordLine } from "../../private/passwords";
 import { isDotenv, type SecretSources } from "../../private/secret-sources";

@@ -1,6 +1,6 @@
-import type { WithContainer } from "../../mesos/workloads/task-properties/task-rules";
-import type { MesosJobProps } from "../../mesos/workloads/jobs/mesos-job-props";
-import type { MesosTaskProps } from "../../mesos/workloads/task-properties/mesos-task-props";
+import type { WithContainer } from "../../task/properties/task-rules";
+import type { MesosJobProps } from "../../workloads/jobs/mesos-job-props";
+import type { MesosTaskProps } from "../../task/properties/mesos-task-props";
 import type { DifferenceId } from "../differences";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings, Level, Topic } from "../reading/findings";

@@ -1,8 +1,8 @@
 /** The reasons why a port that a Compose file publishes stays closed. */
-import type { Routers } from "../../mesos/access/routes/routers";
+import type { Routers } from "../../access/routes/routers";
 import { DNS_PORT } from "../../contracts/ports";
-import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
-import { purposeOf } from "../../mesos/workloads/task-properties/published-port-checks";
+import { isWebPort } from "../../task/properties/published-port";
+import { purposeOf } from "../../task/properties/published-port-checks";
 import { isLoopback } from "../planning/local-urls";
 import type { PlannedService } from "../planning/plan";
 import { isEverywhere } from "../proxies/recognition";

@@ -5,8 +5,8 @@ import {
   FROM_FILE,
   isWebPort,
   PortProtocol,
-} from "../../mesos/workloads/task-properties/published-port";
-import { MOST_PORTS } from "../../mesos/workloads/task-properties/published-port-checks";
+} from "../../task/properties/published-port";
+import { MOST_PORTS } from "../../task/properties/published-port-checks";
 import type { PlannedService } from "../planning/plan";
 import type { Tree } from "../reading/tree";
 import { type Closure, closureOf, hostPortOf, type PortContext } from "./closed-ports";

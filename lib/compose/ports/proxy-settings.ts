@@ -1,5 +1,5 @@
 /** Skims the settings of a proxy that runs as a service. The results give advice, refusals and URLs, and never open anything. */
-import { hasPublicName } from "../../mesos/workloads/task-properties/task-route";
+import { hasPublicName } from "../../task/properties/task-route";
 import type { ComposeService } from "../planning/service";
 import { imageWithFiles } from "../proxies/built-proxy";
 import { MountedFiles } from "../proxies/mounted-files";

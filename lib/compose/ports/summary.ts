@@ -1,5 +1,5 @@
 /** The plan for the ports of an application, for the commands `new` and `compose`. */
-import { isWebPort } from "../../mesos/workloads/task-properties/published-port";
+import { isWebPort } from "../../task/properties/published-port";
 import { ROUTER_THERE } from "./closed-ports";
 import type { PlannedPort, ServiceWithPorts } from "./planned-ports";
 import { hasRoutes, servedPorts, type ServicePort } from "./served-ports";

@@ -1,6 +1,6 @@
 import { basename, join, posix, resolve } from "node:path";
-import { readDockerfile } from "../../mesos/workloads/images/dockerfile";
-import { instructionsOf } from "../../mesos/workloads/images/dockerfile-syntax";
+import { readDockerfile } from "../../task/images/dockerfile";
+import { instructionsOf } from "../../task/images/dockerfile-syntax";
 import { Budget } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Build } from "../reading/model";

@@ -1,7 +1,7 @@
 /** Turns the rules of proxies into the routes of services. */
 import { NOBODY } from "../../contracts/exposure";
-import { RouteCertificate } from "../../mesos/workloads/task-properties/route-certificate";
-import { hasPublicName, PathMatch, titleOf } from "../../mesos/workloads/task-properties/task-route";
+import { RouteCertificate } from "../../task/properties/route-certificate";
+import { hasPublicName, PathMatch, titleOf } from "../../task/properties/task-route";
 import type { ComposeService } from "../planning/service";
 import type { Lookup } from "../reading/variables";
 import { type Choice, choicesOf } from "./precedence";

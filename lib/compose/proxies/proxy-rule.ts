@@ -1,5 +1,5 @@
 /** The model into which the settings of each kind of proxy are read. */
-import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
+import type { TaskRoute } from "../../task/properties/task-route";
 import type { ComposeService } from "../planning/service";
 import type { Level, Topic } from "../reading/findings";
 import type { Match } from "./matches";

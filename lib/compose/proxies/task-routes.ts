@@ -1,6 +1,6 @@
 import { Fn } from "cdktf";
-import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
-import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
+import type { TaskRoute } from "../../task/properties/task-route";
+import type { TaskSecret } from "../../task/properties/task-secret";
 import { defined } from "../planning/service";
 import { CLOSED, type PlannedRoute } from "./planned-routes";
 import type { ComposeServiceOptions } from "../planning/compose-service-options";

@@ -1,6 +1,6 @@
 /** Reads the values that all proxies have. Each function throws a `Refusal` for one that a route cannot take. */
 import { HTPASSWD_LINE } from "../../contracts/router";
-import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
+import { brokenRule } from "../../task/properties/route-checks";
 import { cidrOf, formatCidr, parseNetwork } from "../../contracts/ipv4";
 import { commonNetworks } from "../../contracts/networks";
 import { formatIpv6Prefix, ipv6Prefix } from "../../network/ipv6";

@@ -1,4 +1,4 @@
-import { isCutOff, newestFirst, type StoredBackup } from "../../../lib/contracts/backup-format";
+import { isCutOff, newestFirst, type StoredBackup } from "../../protocol/backup-format";
 
 /**
  * The backups of one job and one volume that are to be deleted: those that are cut off, and all but the newest whole ones. One whose size

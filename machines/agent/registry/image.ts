@@ -13,7 +13,7 @@ import {
   variantOf,
 } from "../../../lib/contracts/image-manifest";
 import { IMAGE_VARIABLE, type ImageSettings } from "../../../lib/contracts/image-settings";
-import { WRONG_PLATFORM } from "../../../lib/contracts/script-lines";
+import { WRONG_PLATFORM } from "../../protocol/script-lines";
 
 const [DOCKER, OCI] = ["application/vnd.docker.distribution.manifest", "application/vnd.oci.image"];
 const MANIFEST = `${DOCKER}.v2+json`;

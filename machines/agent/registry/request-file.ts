@@ -6,7 +6,7 @@ import {
   RegistryClient,
   type Request,
 } from "../../../lib/contracts/registry-client";
-import { IMAGE_NOT_FOUND } from "../../../lib/contracts/script-lines";
+import { IMAGE_NOT_FOUND } from "../../protocol/script-lines";
 import { parseJson } from "../../runtime/model/definition";
 import { Curl, type Run } from "./curl";
 

@@ -1,6 +1,6 @@
 import { environmentOf } from "../../../lib/contracts/environment-format";
 import { bitsOf } from "../../../lib/contracts/networks";
-import type { Query } from "../../../lib/contracts/request-log";
+import type { Query } from "../../protocol/request-log";
 import type { Line } from "./line";
 
 /** Whether a line meets the conditions of a query. */

@@ -1,4 +1,4 @@
-import { type Gap, GAPS_FILE } from "../../../lib/contracts/request-log";
+import { type Gap, GAPS_FILE } from "../../protocol/request-log";
 import { parseJson } from "../../runtime/model/definition";
 import type { Clock, Files } from "../../runtime/system/ports";
 

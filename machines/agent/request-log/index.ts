@@ -1,5 +1,5 @@
 /** Keeps the log of requests. It is a part of `mesos-router-follow`, as a process of its own would cost memory. */
-import { LOG_DAYS, LOG_FOLDER, LOG_MIB } from "../../../lib/contracts/request-log";
+import { LOG_DAYS, LOG_FOLDER, LOG_MIB } from "../../protocol/request-log";
 import { SOURCES } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 import type { Follower } from "../follower";

@@ -1,4 +1,4 @@
-import { type Field, FIELDS } from "../../../lib/contracts/request-log";
+import { type Field, FIELDS } from "../../protocol/request-log";
 
 const LABELS = Object.fromEntries(FIELDS.map((name) => [name, ` ${name}=`])) as Record<Field, string>;
 

@@ -1,4 +1,4 @@
-import { maskedPath, PLAIN_PATH } from "../../../lib/contracts/request-log";
+import { maskedPath, PLAIN_PATH } from "../../protocol/request-log";
 import type { Rows } from "../../runtime/feed/table";
 
 /**

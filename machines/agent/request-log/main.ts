@@ -1,5 +1,5 @@
 /** The agent's end of the command `requests`, which sends this program. Its last argument is a `Query` in base64. */
-import { type Found, LOG_FOLDER, type Query } from "../../../lib/contracts/request-log";
+import { type Found, LOG_FOLDER, type Query } from "../../protocol/request-log";
 import { gapsIn, newLines, search } from "./system/search";
 
 const POLL_MS = 250;

@@ -1,4 +1,4 @@
-import type { Counts, Found, Grouping } from "../../../lib/contracts/request-log";
+import type { Counts, Found, Grouping } from "../../protocol/request-log";
 import type { Line } from "./line";
 
 /** The most values that are counted at once, and that an answer has. A flood may have another path in each request. */

@@ -4,7 +4,7 @@
  * The synth has checked all values. Free text must be `quoted`.
  */
 import { environmentHosts } from "../../../lib/contracts/host-names";
-import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../../lib/contracts/guarded-paths";
+import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../protocol/guarded-paths";
 import { backendName, type Route } from "../../runtime/router/routes";
 import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { acl, type ClientSettings, networkCheck, proxies, strangers } from "./haproxy-clients";

@@ -1,6 +1,6 @@
 /** The lines of HAProxy's configuration that log requests, limit them, and refuse them for a block or for maintenance. */
-import { limitPattern } from "../../../lib/contracts/guarded-paths";
-import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
+import { limitPattern } from "../../protocol/guarded-paths";
+import { REQUEST_ID_HEADER } from "../../protocol/request-log";
 import { METHOD_HEADERS, NOT_IN_PREFLIGHTS, PREFLIGHT_FACTOR, routeKey } from "../../../lib/contracts/router";
 import {
   MAINTENANCE_HEADER,

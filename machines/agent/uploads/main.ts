@@ -1,6 +1,6 @@
 /** Both ends of an upload into a volume. A synth puts this program beside each manifest, and it sends itself to the agent. */
 import { readFileSync } from "node:fs";
-import { loaderCommand } from "../../../lib/contracts/program-loader";
+import { loaderCommand } from "../../protocol/program-loader";
 import { VERBS } from "./request";
 import { receive } from "./system/receiver";
 import { send } from "./system/sender";

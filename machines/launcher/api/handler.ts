@@ -1,5 +1,5 @@
-import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../../lib/contracts/requests";
-import type { ErrorCode } from "../../../lib/contracts/requests/messages";
+import type { EventOf, ParamsOf, RequestName, ResultOf } from "../../protocol/requests";
+import type { ErrorCode } from "../../protocol/requests/messages";
 import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";
 

@@ -1,4 +1,4 @@
-import type { Requests } from "../../../lib/contracts/requests";
+import type { Requests } from "../../protocol/requests";
 import { checkAgents } from "../commands/agents/check-agents";
 import { drainAgent, relieveAgent, reuseAgent } from "../commands/agents/drains";
 import { leadsNow, requireName } from "../commands/command";

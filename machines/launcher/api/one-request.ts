@@ -1,5 +1,5 @@
 import { FORMAT } from "../../../lib/contracts/format";
-import type { LauncherMessage } from "../../../lib/contracts/requests/messages";
+import type { LauncherMessage } from "../../protocol/requests/messages";
 import { parseJson } from "../../runtime/model/definition";
 import { type Command, Failure } from "../commands/command";
 import { HANDLERS } from "./handlers";

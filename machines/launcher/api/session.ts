@@ -1,13 +1,13 @@
 import { FORMAT } from "../../../lib/contracts/format";
-import { withDiskAdvice } from "../../../lib/contracts/full-disk";
-import type { RequestName, Requests } from "../../../lib/contracts/requests";
-import { FORMER_NAMES, UNKNOWN_REQUEST } from "../../../lib/contracts/requests/former-names";
+import { withDiskAdvice } from "../../protocol/full-disk";
+import type { RequestName, Requests } from "../../protocol/requests";
+import { FORMER_NAMES, UNKNOWN_REQUEST } from "../../protocol/requests/former-names";
 import type {
   CancelMessage,
   LauncherMessage,
   LogTopic,
   RequestMessage,
-} from "../../../lib/contracts/requests/messages";
+} from "../../protocol/requests/messages";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Session, SessionPeer } from "../../runtime/system/ports";
 import type { Context, LauncherClient } from "../commands/command";

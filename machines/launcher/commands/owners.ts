@@ -5,7 +5,7 @@
  * a task without claims. Change claims only with the lock of the service.
  */
 import type { Claim } from "../../../lib/contracts/claims";
-import type { Kind, Owner } from "../../../lib/contracts/requests/deploys";
+import type { Kind, Owner } from "../../../lib/contracts/owner";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import type { Removed } from "../model/removals";

@@ -1,6 +1,7 @@
 /** The content that a deploy uploads for a service or a job. */
 import { sha256 } from "../../../lib/contracts/hash";
-import type { Installation, Owner, Secrets, Upload } from "../../../lib/contracts/requests/deploys";
+import type { Installation, Secrets, Upload } from "../../protocol/requests/deploys";
+import type { Owner } from "../../../lib/contracts/owner";
 import { parseJson, type TaskInfo, type Variable } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";

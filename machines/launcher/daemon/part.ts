@@ -1,5 +1,5 @@
 /** The interface between the launcher's process and its parts: services, jobs, routes and events. */
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import type { ClusterEvent } from "../../protocol/requests/logs";
 import type { TaskId } from "../../runtime/model/ids";
 import type { MasterState } from "../../runtime/model/mesos-json";
 import type { Leader, Task, View } from "../../runtime/model/view";

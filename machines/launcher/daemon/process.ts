@@ -1,4 +1,4 @@
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import type { ClusterEvent } from "../../protocol/requests/logs";
 import type { TaskId } from "../../runtime/model/ids";
 import type { MasterState } from "../../runtime/model/mesos-json";
 import type { Task, View } from "../../runtime/model/view";

@@ -1,6 +1,6 @@
 /** Derives events from the differences between a view and the recorded state. */
-import { withoutEscapes } from "../../../lib/contracts/escapes";
-import type { ClusterEvent, TaskEventKind } from "../../../lib/contracts/requests/logs";
+import { withoutEscapes } from "../../protocol/escapes";
+import type { ClusterEvent, TaskEventKind } from "../../protocol/requests/logs";
 import { parseTaskId } from "../../runtime/model/ids";
 import type { StatusV1 } from "../../runtime/model/mesos-json";
 import type { Agent, Leader, Task } from "../../runtime/model/view";

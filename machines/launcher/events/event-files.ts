@@ -2,7 +2,7 @@
  * The folder `events` has numbered files with a line of JSON for each event. The oldest is removed when a new one begins. `known.json`
  * has the state after all events before the newest file.
  */
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import type { ClusterEvent } from "../../protocol/requests/logs";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import { Known, type KnownJson } from "./known";

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import type { ClusterEvent } from "../../protocol/requests/logs";
 
 /** The recorded state of a task that has not ended. */
 export interface KnownRun {

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import type { ClusterEvent } from "../../protocol/requests/logs";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
 import { isLive } from "../../runtime/model/mesos-json";
 import { isSettled, type Task, type View } from "../../runtime/model/view";

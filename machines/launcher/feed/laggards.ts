@@ -1,4 +1,4 @@
-import type { Laggard } from "../../../lib/contracts/requests/reports";
+import type { Laggard } from "../../protocol/requests/reports";
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Paths } from "../../runtime/model/paths";
 import type { Host } from "../../runtime/system/ports";

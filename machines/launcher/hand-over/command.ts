@@ -1,4 +1,4 @@
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { HandOver } from "../../protocol/hand-over-format";
 import { sha256 } from "../../../lib/contracts/hash";
 import { HISTORY_PREFIX } from "../../../lib/contracts/release-format";
 import type { Host } from "../../runtime/system/ports";

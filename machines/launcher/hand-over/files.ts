@@ -1,5 +1,5 @@
 /** The files with which a master is replaced. */
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { HandOver } from "../../protocol/hand-over-format";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 

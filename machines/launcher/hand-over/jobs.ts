@@ -1,5 +1,5 @@
 /** Passes the records of a job on, and takes them over. */
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { HandOver } from "../../protocol/hand-over-format";
 import type { Host } from "../../runtime/system/ports";
 import { formerHashes, type Job, jobFile } from "../jobs/job-files";
 import { lineOf } from "../jobs/runs";

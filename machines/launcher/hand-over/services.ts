@@ -1,6 +1,6 @@
 /** Passes the records of a service on, and takes them over. */
-import type { Completion, HandOver } from "../../../lib/contracts/hand-over-format";
-import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
+import type { Completion, HandOver } from "../../protocol/hand-over-format";
+import type { ServiceOptions } from "../../../lib/contracts/deploy-options";
 import type { Scale } from "../../../lib/contracts/scale-format";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { decrypt, encrypt } from "../../runtime/router/encryption";

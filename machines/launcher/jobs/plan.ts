@@ -1,5 +1,5 @@
 /** Decides which run of a job is next. All times are whole seconds since 1970. */
-import { generationAt } from "../../../lib/contracts/generation";
+import { generationAt } from "../../protocol/generation";
 import { secondsOf, type TaskId } from "../../runtime/model/ids";
 import type { Periods } from "../../runtime/model/periods";
 import type { Job } from "./job-files";

@@ -1,5 +1,5 @@
 /** The record of a job's runs. A run is a task such as `backup-1-20261224020000`: the first try of the run that was due then, in UTC. */
-import { withoutEscapes } from "../../../lib/contracts/escapes";
+import { withoutEscapes } from "../../protocol/escapes";
 import { labelIn } from "../../runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
 import type { GetTasks, StatusV1, TaskV1 } from "../../runtime/model/mesos-json";

@@ -1,4 +1,4 @@
-import { stoppedText } from "../../../lib/contracts/requests/operations";
+import { stoppedText } from "../../protocol/requests/operations";
 import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import { fillId, type TaskId } from "../../runtime/model/ids";
 import type { View } from "../../runtime/model/view";

@@ -1,5 +1,5 @@
 /** The folder `manifests` has a file with the `Manifest` of each stack. */
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { HandOver } from "../../protocol/hand-over-format";
 import { sha256 } from "../../../lib/contracts/hash";
 import {
   isManifestOf,
@@ -7,8 +7,8 @@ import {
   type Manifest,
   MANIFEST_PREFIX,
 } from "../../../lib/contracts/manifest-format";
-import type { Owner } from "../../../lib/contracts/requests/deploys";
-import type { ManifestRequests } from "../../../lib/contracts/requests/manifests";
+import type { Owner } from "../../../lib/contracts/owner";
+import type { ManifestRequests } from "../../protocol/requests/manifests";
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";

@@ -1,5 +1,5 @@
 /** The file `TASK.completion` beside a definition with `mayComplete`. It exists once a task of that definition has exited with 0, or has failed for good. */
-import type { Completion } from "../../../lib/contracts/hand-over-format";
+import type { Completion } from "../../protocol/hand-over-format";
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 

@@ -12,7 +12,7 @@
  * - `NAME.scale`: how many of its replicas run, if not all do; see scale.ts.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
-import type { Cause } from "../../../lib/contracts/requests/operations";
+import type { Cause } from "../../protocol/requests/operations";
 import type { Scale } from "../../../lib/contracts/scale-format";
 import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";

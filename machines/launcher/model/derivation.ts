@@ -1,6 +1,6 @@
 /** Derives the definitions that this master stores and starts from the specs that deploys upload. */
 import { sha256 } from "../../../lib/contracts/hash";
-import { taskInfo } from "../../../lib/contracts/task-info";
+import { taskInfo } from "../../protocol/task-info";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { LABELS, type TaskInfo } from "../../runtime/model/definition";
 

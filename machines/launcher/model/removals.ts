@@ -7,7 +7,7 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::__reregisterSlave`
  */
-import { generationAt } from "../../../lib/contracts/generation";
+import { generationAt } from "../../protocol/generation";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import type { Service } from "./declared";

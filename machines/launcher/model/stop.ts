@@ -1,5 +1,5 @@
 /** The file that stops a service or a job has the time, and a second line with the cause unless the stop is by hand. It may be empty. */
-import type { Cause } from "../../../lib/contracts/requests/operations";
+import type { Cause } from "../../protocol/requests/operations";
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 

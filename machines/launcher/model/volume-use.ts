@@ -1,5 +1,5 @@
 /** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
-import type { ListedMount } from "../../../lib/contracts/requests/status";
+import type { ListedMount } from "../../protocol/requests/status";
 import { concurrentResources } from "../../../lib/contracts/task-spec";
 import {
   IMAGE_VOLUMES_PATH,

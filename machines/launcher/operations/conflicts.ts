@@ -1,5 +1,5 @@
 /** Decides which operations can run at the same time. `stop`, blocks and maintenance are no operations, so they always work. */
-import type { Operation, OperationKind } from "../../../lib/contracts/requests/operations";
+import type { Operation, OperationKind } from "../../protocol/requests/operations";
 
 type Kinds = readonly OperationKind[];
 

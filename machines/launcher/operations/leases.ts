@@ -1,7 +1,7 @@
 /** Each running operation has a file in `/run`, which a full disk does not affect. It counts only while its request renews it. */
 import { randomUUID } from "node:crypto";
 import { attempt } from "../../../lib/contracts/attempt";
-import { type Operation, operationText } from "../../../lib/contracts/requests/operations";
+import { type Operation, operationText } from "../../protocol/requests/operations";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { Refusal } from "../api/handler";

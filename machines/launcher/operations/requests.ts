@@ -1,6 +1,6 @@
 /** Commands ask for a lease. The requests of deploys, starts and one-off runs hold one by themselves while they run. */
 import { basename } from "node:path";
-import type { ParamsOf, RequestName } from "../../../lib/contracts/requests";
+import type { ParamsOf, RequestName } from "../../protocol/requests";
 import type { TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";

@@ -1,4 +1,4 @@
-import { IMAGE_TAGS_VARIABLE, imageTags } from "../../../lib/contracts/backup-format";
+import { IMAGE_TAGS_VARIABLE, imageTags } from "../../protocol/backup-format";
 import type { TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { readClaims } from "../commands/owners";

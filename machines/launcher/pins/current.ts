@@ -1,5 +1,5 @@
-import { type Pin, pinWord } from "../../../lib/contracts/pin-format";
-import type { Beginning } from "../../../lib/contracts/requests/deploys";
+import { type Pin, pinWord } from "../../protocol/pin-format";
+import type { Beginning } from "../../protocol/requests/deploys";
 import type { TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { declaredJob } from "../commands/images/versions";

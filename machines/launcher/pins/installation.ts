@@ -1,6 +1,6 @@
 /** Decides which digest a deploy gives to a tag. All masters must decide the same, because a pulled digest is part of a service's hash. */
-import { parsePin, type Pin } from "../../../lib/contracts/pin-format";
-import type { DeployOptions } from "../../../lib/contracts/requests/deploys";
+import { parsePin, type Pin } from "../../protocol/pin-format";
+import type { DeployOptions } from "../../../lib/contracts/deploy-options";
 import type { TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { readPrevious } from "../commands/services/previous";

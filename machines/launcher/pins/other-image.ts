@@ -1,6 +1,6 @@
 /** Definitions with another image than the declared one, after a pull or a rollback. */
 import { sha256 } from "../../../lib/contracts/hash";
-import { spreadResource } from "../../../lib/contracts/task-info";
+import { spreadResource } from "../../protocol/task-info";
 import { LABELS, type TaskInfo } from "../../runtime/model/definition";
 import { Failure } from "../commands/command";
 import { hashOf } from "../model/derivation";

@@ -5,7 +5,7 @@
  * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as on a plain Mesos.
  */
 import { DIGEST_FILE } from "../../../lib/contracts/image-settings";
-import { isTag, tagKey } from "../../../lib/contracts/pin-format";
+import { isTag, tagKey } from "../../protocol/pin-format";
 import { imageOf, type TaskInfo } from "../../runtime/model/definition";
 import type { Task, View } from "../../runtime/model/view";
 import type { Host, Store } from "../../runtime/system/ports";

@@ -1,5 +1,5 @@
 /** Why a machine may not reboot now. Each function gives the reason, or undefined if it has none. */
-import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
+import type { ReplicaStatus } from "../../protocol/requests/status";
 import { LABELS } from "../../runtime/model/definition";
 import { MOVING_LABEL } from "../../runtime/model/framework-info";
 import type { MasterState } from "../../runtime/model/mesos-json";

@@ -1,5 +1,5 @@
 /** The other programs that reboots need. They are a bundle of their own, so they use the launcher only by its commands. */
-import type { ReplicaStatus } from "../../../lib/contracts/requests/status";
+import type { ReplicaStatus } from "../../protocol/requests/status";
 import { parseJson } from "../../runtime/model/definition";
 import { installedRoot } from "../model/installed-root";
 import type { FirstMaster } from "./first-master";

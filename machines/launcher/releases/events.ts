@@ -1,6 +1,6 @@
 import { commitWord, type Release } from "../../../lib/contracts/release-format";
-import { changesVersions } from "../../../lib/contracts/release-history";
-import type { ClusterEvent } from "../../../lib/contracts/requests/logs";
+import { changesVersions } from "../../protocol/release-history";
+import type { ClusterEvent } from "../../protocol/requests/logs";
 import type { Store } from "../../runtime/system/ports";
 import { readHistory, readLive } from "./history-file";
 

@@ -4,7 +4,7 @@
  */
 import { attempt } from "../../../lib/contracts/attempt";
 import { type History, HISTORY_PREFIX, type LiveTask } from "../../../lib/contracts/release-format";
-import { liveAt, mergedHistory, NO_HISTORY } from "../../../lib/contracts/release-history";
+import { liveAt, mergedHistory, NO_HISTORY } from "../../protocol/release-history";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import { holding } from "../commands/command";

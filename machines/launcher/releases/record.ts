@@ -1,5 +1,5 @@
 /** Records changes in the history. Call these after the change: they read the versions from this master's definitions. */
-import { isFolderImage } from "../../../lib/contracts/pin-format";
+import { isFolderImage } from "../../protocol/pin-format";
 import type {
   History,
   Origin,
@@ -15,8 +15,8 @@ import {
   NO_HISTORY,
   servingAt,
   versionsIn,
-} from "../../../lib/contracts/release-history";
-import type { ParamsOf } from "../../../lib/contracts/requests";
+} from "../../protocol/release-history";
+import type { ParamsOf } from "../../protocol/requests";
 import { imageOf, labelOf, parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { imagesFolder } from "../commands/images/image-store";

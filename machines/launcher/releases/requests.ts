@@ -5,8 +5,8 @@ import {
   type LiveTask,
   type Origin,
 } from "../../../lib/contracts/release-format";
-import { liveAt, mergedHistory, versionsIn } from "../../../lib/contracts/release-history";
-import type { ReleaseRequests } from "../../../lib/contracts/requests/releases";
+import { liveAt, mergedHistory, versionsIn } from "../../protocol/release-history";
+import type { ReleaseRequests } from "../../protocol/requests/releases";
 import type { Handlers } from "../api/handler";
 import { requireName } from "../commands/command";
 import { changeHistory, readHistory } from "./history-file";

@@ -1,4 +1,4 @@
-import { HOLD_SEC } from "../../../lib/contracts/lifecycle-format";
+import { HOLD_SEC } from "../../protocol/lifecycle-format";
 import type { Hold } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 import { isLive } from "../../runtime/model/mesos-json";

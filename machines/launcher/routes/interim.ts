@@ -3,7 +3,7 @@
  * So a stricter guard applies at once, and nothing opens early.
  */
 import { admittedBy, NOBODY } from "../../../lib/contracts/exposure";
-import { isGuarded } from "../../../lib/contracts/guarded-paths";
+import { isGuarded } from "../../protocol/guarded-paths";
 import { commonNetworks, containedIn } from "../../../lib/contracts/networks";
 import { covers, matchingHosts, toTask } from "../../../lib/contracts/route-paths";
 import { MOST_LIMITS, portKey, routeKey } from "../../../lib/contracts/router";

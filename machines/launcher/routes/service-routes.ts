@@ -1,5 +1,5 @@
 /** The routes of services. `tasks/NAME.routes` has the line of one. It is no part of the definition, so other routes restart no task. */
-import type { Upload } from "../../../lib/contracts/requests/deploys";
+import type { Upload } from "../../protocol/requests/deploys";
 import type { ServiceRoutes } from "../../runtime/feed/route-tables";
 import { parseJson } from "../../runtime/model/definition";
 import { namesWith } from "../../runtime/model/paths";

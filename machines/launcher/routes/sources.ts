@@ -1,5 +1,5 @@
 import { commitWord } from "../../../lib/contracts/release-format";
-import { versionsIn } from "../../../lib/contracts/release-history";
+import { versionsIn } from "../../protocol/release-history";
 import type { Rows } from "../../runtime/feed/table";
 import type { Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";

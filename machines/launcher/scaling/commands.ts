@@ -1,6 +1,6 @@
 import { MOST_REPLICAS } from "../../../lib/contracts/definition-format";
 import type { Signature } from "../../../lib/contracts/release-format";
-import type { ReplicaNumbers } from "../../../lib/contracts/requests/by-hand";
+import type { ReplicaNumbers } from "../../protocol/requests/by-hand";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { secondsOf } from "../../runtime/model/ids";
 import { isSettled } from "../../runtime/model/view";

@@ -1,5 +1,5 @@
 /** Updates the record of a task with each try, and computes the delay of the next one. */
-import { WRONG_PLATFORM } from "../../../lib/contracts/script-lines";
+import { WRONG_PLATFORM } from "../../protocol/script-lines";
 import type { Periods } from "../../runtime/model/periods";
 import type { Update } from "../daemon/part";
 import { exceededLimit, parseLimitation } from "../model/memory";

@@ -1,5 +1,5 @@
 /** The last changes to a definition, just before `mesos-execute` gets it. */
-import { withStartVariable } from "../../../lib/contracts/start-variable";
+import { withStartVariable } from "../../protocol/start-variable";
 import { parseJson, type TaskInfo } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 import { withFiles } from "../model/task-files";

@@ -1,5 +1,5 @@
 import { bitsOf } from "../../../lib/contracts/networks";
-import type { TrafficRequests } from "../../../lib/contracts/requests/traffic";
+import type { TrafficRequests } from "../../protocol/requests/traffic";
 import { servicesOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { isName } from "../../runtime/model/ids";
 import { readRouterSettings } from "../../runtime/router/routes";

@@ -1,6 +1,6 @@
 /** The file `traffic-rules.json` has this master's blocks and maintenance, and the recent ones that have ended. */
 import { attempt } from "../../../lib/contracts/attempt";
-import type { HandOver } from "../../../lib/contracts/hand-over-format";
+import type { HandOver } from "../../protocol/hand-over-format";
 import { sha256 } from "../../../lib/contracts/hash";
 import { holds, mergedRules, RULES_PREFIX, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { parseJson } from "../../runtime/model/definition";

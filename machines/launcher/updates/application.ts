@@ -1,6 +1,7 @@
 /** Updates the services of an application as a whole. Each master does the same with its own files. */
 import { PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
-import type { ApplicationDeploy, Fate } from "../../../lib/contracts/requests/deploys";
+import type { ApplicationDeploy } from "../../../lib/contracts/deploy-options";
+import type { Fate } from "../../protocol/requests/deploys";
 import type { Host } from "../../runtime/system/ports";
 import { changing, type Context, Failure, holding } from "../commands/command";
 import { outgoingServices } from "../commands/services/outgoing";

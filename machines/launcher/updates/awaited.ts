@@ -1,6 +1,6 @@
-import type { UpdateWait } from "../../../lib/contracts/requests/deploys";
-import { stoppedText } from "../../../lib/contracts/requests/operations";
-import type { ReplicaReport } from "../../../lib/contracts/requests/waits";
+import type { UpdateWait } from "../../protocol/requests/deploys";
+import { stoppedText } from "../../protocol/requests/operations";
+import type { ReplicaReport } from "../../protocol/requests/waits";
 import type { View } from "../../runtime/model/view";
 import { changing, type Context, Failure } from "../commands/command";
 import { endOutgoing, outgoingServices } from "../commands/services/outgoing";

@@ -1,5 +1,5 @@
 /** Handles a failed update. The master that has seen it gives a verdict, and the others follow that. */
-import type { Aftermath, FailureReport, Verdict } from "../../../lib/contracts/requests/deploys";
+import type { Aftermath, FailureReport, Verdict } from "../../protocol/requests/deploys";
 import { changing, type Context } from "../commands/command";
 import { noteFailure } from "../commands/images/note-failure";
 import { isChangedAfter } from "../commands/services/wanted";

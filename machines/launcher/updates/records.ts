@@ -1,5 +1,5 @@
 /** The files with which masters undo an update: `tasks/NAME.update` for a service, and `updates/NAME` for an application. */
-import type { ApplicationDeploy } from "../../../lib/contracts/requests/deploys";
+import type { ApplicationDeploy } from "../../../lib/contracts/deploy-options";
 import type { ServiceRoutes } from "../../runtime/feed/route-tables";
 import { parseJson, type TaskInfo } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";

@@ -1,9 +1,6 @@
 /** The requests with which a deploy updates a service, or an application as a whole. */
-import type {
-  ApplicationDeploy,
-  DeployRequests,
-  PendingService,
-} from "../../../lib/contracts/requests/deploys";
+import type { ApplicationDeploy } from "../../../lib/contracts/deploy-options";
+import type { DeployRequests, PendingService } from "../../protocol/requests/deploys";
 import type { Host } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";
 import { changing, leadsNow, requireName } from "../commands/command";

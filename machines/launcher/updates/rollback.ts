@@ -1,6 +1,6 @@
 /** Whether a service may return to its previous version, and that return on this master. The caller holds the lock of the service. */
-import { stoppedText } from "../../../lib/contracts/requests/operations";
-import type { Version } from "../../../lib/contracts/requests/deploys";
+import { stoppedText } from "../../protocol/requests/operations";
+import type { Version } from "../../protocol/requests/deploys";
 import { labelOf } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";

@@ -1,5 +1,5 @@
 /** Records, undoes and repeats the update of one service on this master. The caller holds the lock of the service. */
-import type { ServiceOptions } from "../../../lib/contracts/requests/deploys";
+import type { ServiceOptions } from "../../../lib/contracts/deploy-options";
 import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";

@@ -1,7 +1,7 @@
 import { type Label, LABELS, type TaskInfo } from "../../../lib/contracts/definition-format";
 
 export { parsed as parseJson } from "../../../lib/contracts/attempt";
-export * from "../../../lib/contracts/lifecycle-format";
+export * from "../../protocol/lifecycle-format";
 export * from "../../../lib/contracts/definition-format";
 
 export function labelIn(

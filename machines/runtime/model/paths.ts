@@ -1,4 +1,4 @@
-import { HAND_OVER_FOLDER } from "../../../lib/contracts/hand-over-format";
+import { HAND_OVER_FOLDER } from "../../protocol/hand-over-format";
 
 /** The paths of the launcher's files, and of the machine's files that it reads. */
 export interface Paths {

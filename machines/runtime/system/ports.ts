@@ -1,5 +1,5 @@
 /** Everything through which the launcher reaches the world. Machines have the real ones, and tests simulate them. */
-import type { LogTopic } from "../../../lib/contracts/requests/messages";
+import type { LogTopic } from "../../protocol/requests/messages";
 import type { AgentState, GetTasks, MasterState, SchedulerEvent } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
 import type { Periods } from "../model/periods";

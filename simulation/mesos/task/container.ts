@@ -5,7 +5,7 @@ import { findImage, type Image, repositoryOf, type RunnableImage } from "../imag
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
 import { type Argv, taskArgv, taskEnvironment } from "./task-command";
-import { NOT_RUN } from "../../../lib/contracts/script-lines";
+import { NOT_RUN } from "../../../machines/protocol/script-lines";
 
 /** Beginning of the repositories of which every image has a stand-in. */
 const SOCK_SHOP = "weaveworksdemos/";

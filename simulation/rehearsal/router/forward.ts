@@ -1,7 +1,7 @@
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
+import { REQUEST_ID_HEADER } from "../../../machines/protocol/request-log";
 import { taskUrl, withHeaders } from "./changes";
 import type { Route } from "./routes";
 

@@ -17,7 +17,7 @@ import {
   REPLICAS_HEADER,
   routeKey,
 } from "../../../lib/contracts/router";
-import { REQUEST_ID_HEADER } from "../../../lib/contracts/request-log";
+import { REQUEST_ID_HEADER } from "../../../machines/protocol/request-log";
 import {
   MAINTENANCE_HEADER,
   MAINTENANCE_PAGE,

@@ -1,6 +1,11 @@
 import { attempt } from "../../../lib/contracts/attempt";
 import { environmentHosts } from "../../../lib/contracts/host-names";
-import { disguisePatterns, DOT_SEGMENT, isGuarded, routePattern } from "../../../lib/contracts/guarded-paths";
+import {
+  disguisePatterns,
+  DOT_SEGMENT,
+  isGuarded,
+  routePattern,
+} from "../../../machines/protocol/guarded-paths";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */

@@ -2,7 +2,7 @@
 import { closeSync, writeSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { attempt } from "../../../lib/contracts/attempt";
-import { limitPattern } from "../../../lib/contracts/guarded-paths";
+import { limitPattern } from "../../../machines/protocol/guarded-paths";
 import { bitsOf, contains, networkText } from "../../../lib/contracts/networks";
 import {
   METHOD_HEADERS,
@@ -11,7 +11,7 @@ import {
   PREFLIGHT_FACTOR,
 } from "../../../lib/contracts/router";
 import { marksOf } from "../../../lib/contracts/traffic-rules";
-import { openPipe } from "../../../lib/contracts/named-pipe";
+import { openPipe } from "../../../machines/protocol/named-pipe";
 import { hasBody } from "./forward";
 import { decodedPath, matches, type Route } from "./routes";
 

@@ -1,7 +1,7 @@
 /** The team's server: the real launcher on a simulated Mesos, with models of the scripts that commands run there. */
 import { sharedResource } from "../../../../lib/contracts/definition-format";
 import { sha256 } from "../../../../lib/contracts/hash";
-import { BEGIN_LINE } from "../../../../lib/contracts/ssh-sessions";
+import { BEGIN_LINE } from "../../../../machines/protocol/ssh-sessions";
 import { HANDLERS } from "../../../../machines/launcher/api/handlers";
 import { ApiSession } from "../../../../machines/launcher/api/session";
 import { routeLines } from "../../../../machines/launcher/routes/service-routes";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import * as cdktf from "cdktf";
 import * as library from "../../../../lib";
-import { BEGIN_LINE } from "../../../../lib/contracts/ssh-sessions";
-import { stepIn } from "../../../../lib/contracts/step-format";
+import { BEGIN_LINE } from "../../../../machines/protocol/ssh-sessions";
+import { stepIn } from "../../../../lib/contracts/provisioner-format";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { Machine as SshMachine } from "../../../../client/cluster/ssh/machine";
 import { Machine } from "../../../launcher/simulation/world/machine";
@@ -48,12 +48,12 @@ const PATCHES: Patches = {
     lentConnection: () => undefined,
   }),
   "client/cluster/state-copy/declared-clusters.ts": () => ({ declaredClusters: () => [] }),
-  "client/cluster/steps/connect.ts": (modules) => ({
+  "client/cluster/provisioners/connect.ts": (modules) => ({
     async connect() {
       const { Machine: Real } = modules.load<{ Machine: typeof SshMachine }>("client/cluster/ssh/machine");
       const { terraformPid, scratchFolder } = modules.load<
-        typeof import("../../../../client/cluster/steps/terraform-run")
-      >("client/cluster/steps/terraform-run");
+        typeof import("../../../../client/cluster/provisioners/terraform-run")
+      >("client/cluster/provisioners/terraform-run");
       const context = {
         agents: new Map(),
         scratch: scratchFolder(),
@@ -178,7 +178,7 @@ class Simulation implements Ground, Outside {
       return 0;
     const env = { ...terraform.env, ...variables, TERRAFORM_PID: `${terraform.pid}` };
     const process = new NodeProcess(this.computer, [step.name], terraform.cwd, env, onLine, (modules) =>
-      modules.load("client/cluster/steps/main"),
+      modules.load("client/cluster/provisioners/main"),
     );
     this.steps.get(terraform)?.add(process);
     return process.ended;

@@ -1,5 +1,5 @@
 /** Models of the script `volume-data` and of restic. The data of a volume is a set of records. */
-import { SEAL } from "../../../../lib/contracts/backup-format";
+import { SEAL } from "../../../../machines/protocol/backup-format";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { EPOCH, type World } from "../../../launcher/simulation/world/world";
 import type { Child } from "./child";

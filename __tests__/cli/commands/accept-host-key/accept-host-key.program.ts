@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Server } from "ssh2";
 import { outputOf } from "../../../../simulation/project/command-run";
-import { accessTo, environmentFor, stepBundle } from "../../../client/cluster/steps/support";
+import { accessTo, environmentFor, stepBundle } from "../../../client/cluster/provisioners/support";
 
 const ROOT = join(__dirname, "../../../..");
 

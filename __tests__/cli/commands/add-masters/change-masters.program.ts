@@ -20,7 +20,7 @@ describe("change-masters", () => {
       read("facts.env").replace(/^(MASTERS|MESOS_QUORUM)=.*\n/gm, ""),
     );
     sandbox.write("etc/cdktf-mesos/secrets/joined", "");
-    sandbox.write(SCRIPT, readFileSync(shipped("../cli/commands/add-masters/bin/change-masters"), "utf8"));
+    sandbox.write(SCRIPT, readFileSync(shipped("cli/commands/add-masters/bin/change-masters"), "utf8"));
     for (const path of ["/var/lib/", "/opt/cdktf-mesos", "/etc/"]) sandbox.relocate(SCRIPT, path);
     sandbox.command("systemctl", "[[ $1 != is-active ]] || echo active");
     sandbox.command("curl", "exit 7");

@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { SEAL, tagsOfNext } from "../../../../lib/contracts/backup-format";
+import { SEAL, tagsOfNext } from "../../../../machines/protocol/backup-format";
 import { eventually, type Run, type Running, Sandbox, shipped } from "../../../rootfs/sandbox";
 import { apiScript } from "../../../support/fake-launcher";
 import { createQuickRepository, PASSWORD } from "../../../support/quick-repository";
@@ -49,7 +49,7 @@ export class Site extends Sandbox {
     createQuickRepository(this.repository);
     this.program("bin/ssh", SSH);
     this.program("bin/sudo", SUDO);
-    const script = fs.readFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), "utf8");
+    const script = fs.readFileSync(shipped("machines/scripts/backups/bin/volume-data"), "utf8");
     this.write(
       "volume-data",
       Moments.addTo(script.replace(/=(?=\/(?:opt|run|var)\/)/g, `=${this.directory}`)),

@@ -25,7 +25,7 @@ describe("move-folder", () => {
 
   beforeEach(() => {
     sandbox = new Sandbox();
-    sandbox.write("script", readFileSync(shipped("../cli/commands/move-volume/bin/move-folder"), "utf8"));
+    sandbox.write("script", readFileSync(shipped("cli/commands/move-volume/bin/move-folder"), "utf8"));
     sandbox.relocate("script", "/etc/cdktf-mesos/held-volumes");
     sandbox.write("etc/cdktf-mesos/held-volumes/db", "");
     sandbox.write("old/db/data/rows", "1", 0o640);

@@ -1,6 +1,6 @@
 import { type Restored, restoredPins } from "../../../../cli/commands/recover/images";
-import { imageTags } from "../../../../lib/contracts/backup-format";
-import { parsePin } from "../../../../lib/contracts/pin-format";
+import { imageTags } from "../../../../machines/protocol/backup-format";
+import { parsePin } from "../../../../machines/protocol/pin-format";
 
 const TAG = "postgres:latest";
 const digestOf = (digit: string) => `sha256:${digit.repeat(64)}`;

@@ -11,8 +11,8 @@ import {
 import { sourceOf } from "../../../../cli/commands/recover/sources";
 import { explain } from "../../../../cli/deploy/failure";
 import { TerraformFailure } from "../../../../client/terraform/run-terraform";
-import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
-import { eventOutput, type StepEvent } from "../../../../lib/contracts/step-events";
+import { EXIT_CODES } from "../../../../machines/protocol/exit-codes";
+import { eventOutput, type StepEvent } from "../../../../machines/protocol/provisioner-events";
 import { dependenciesOf, withNeeds } from "../../../../cli/deploy/part/dependencies";
 import { clusterOf } from "../../../../client/cluster/deployed-cluster";
 import type { HostAnswer } from "../../../../client/cluster/machines/host-kinds";

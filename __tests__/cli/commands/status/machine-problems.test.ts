@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import type { MasterFaults } from "../../../../lib/contracts/requests/reports";
+import type { MasterFaults } from "../../../../machines/protocol/requests/reports";
 import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { onEach, type RemoteRun } from "../../../../client/cluster/ssh/run";
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";

@@ -1,5 +1,5 @@
 /** The edits that a seed makes to a program. Each returns whether it could be made. */
-import { Protection } from "../../../../lib/mesos/workloads/task-properties/protection-options";
+import { Protection } from "../../../../lib/task/properties/protection-options";
 import type { Random } from "../../../launcher/simulation/world/random";
 import { type Program, STACKS, type Task } from "./program";
 

@@ -1,5 +1,5 @@
 /** Edits a program again and again, and deploys it with the real launcher to a simulated Mesos. */
-import { generationAt } from "../../../../lib/contracts/generation";
+import { generationAt } from "../../../../machines/protocol/generation";
 import type { Summary } from "../../../../cli/deploy/summary";
 import { agreed } from "../../../../cli/deploy/summary/declarations";
 import { clustersToAsk } from "../../../../cli/deploy/summary/masters";

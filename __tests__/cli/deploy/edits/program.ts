@@ -2,17 +2,17 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
-import { HostCluster } from "../../../../lib/mesos/cluster/hosts/host-cluster";
-import type { IMesosCluster } from "../../../../lib/mesos/workloads/i-mesos-cluster";
-import { Volume } from "../../../../lib/mesos/cluster/volume";
-import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosCluster } from "../../../../lib/mesos/cluster/aws/mesos-cluster";
-import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
-import { HealthCheck } from "../../../../lib/mesos/workloads/task-properties/health-check";
-import type { Protection } from "../../../../lib/mesos/workloads/task-properties/protection-options";
-import { TaskSecret } from "../../../../lib/mesos/workloads/task-properties/task-secret";
-import { UpdateStrategy } from "../../../../lib/mesos/workloads/task-properties/update-strategy";
-import type { IVolume } from "../../../../lib/mesos/workloads/volumes/volume";
+import { HostCluster } from "../../../../lib/cluster/hosts/host-cluster";
+import type { IMesosCluster } from "../../../../lib/workloads/i-mesos-cluster";
+import { Volume } from "../../../../lib/cluster/volume";
+import { MesosJob } from "../../../../lib/workloads/jobs/mesos-job";
+import { MesosCluster } from "../../../../lib/cluster/aws/mesos-cluster";
+import { MesosTask } from "../../../../lib/workloads/mesos-task";
+import { HealthCheck } from "../../../../lib/task/properties/health-check";
+import type { Protection } from "../../../../lib/task/properties/protection-options";
+import { TaskSecret } from "../../../../lib/task/properties/task-secret";
+import { UpdateStrategy } from "../../../../lib/task/properties/update-strategy";
+import type { IVolume } from "../../../../lib/task/volumes/volume";
 import type { Template } from "../../../../client/stacks/template";
 import { testApp } from "../../../support/stacks";
 

@@ -1,12 +1,12 @@
 /** Carries out the provisioners of a stack on simulated machines. The steps that talk to launchers are the real ones. */
 import { sharedResource } from "../../../../lib/contracts/definition-format";
-import type { VolumeRemoval } from "../../../../lib/contracts/deploy-steps";
-import type { ParamsOf, RequestName } from "../../../../lib/contracts/requests";
-import { type Step, stepIn } from "../../../../lib/contracts/step-format";
-import type { StepInputs } from "../../../../lib/contracts/step-inputs";
+import type { VolumeRemoval } from "../../../../lib/contracts/deploy-provisioners";
+import type { ParamsOf, RequestName } from "../../../../machines/protocol/requests";
+import { type Step, stepIn } from "../../../../lib/contracts/provisioner-format";
+import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
 import type { Masters } from "../../../../client/cluster/launcher/masters";
-import { WITH_LAUNCHERS } from "../../../../client/cluster/steps/deploy";
-import { successorOf } from "../../../../client/cluster/steps/deploy/removals";
+import { WITH_LAUNCHERS } from "../../../../client/cluster/provisioners/deploy";
+import { successorOf } from "../../../../client/cluster/provisioners/deploy/removals";
 import type { Block } from "../../../../client/stacks/template";
 import type { LauncherMachine, Outcome } from "../../../launcher/simulation/launcher-machine";
 import type { Cluster } from "../../../launcher/simulation/mesos/cluster";

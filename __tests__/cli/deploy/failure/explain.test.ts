@@ -1,5 +1,5 @@
-import { EXIT_CODES } from "../../../../lib/contracts/exit-codes";
-import type { StepEvent } from "../../../../lib/contracts/step-events";
+import { EXIT_CODES } from "../../../../machines/protocol/exit-codes";
+import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
 import { explain } from "../../../../cli/deploy/failure";
 import { TerraformFailure } from "../../../../client/terraform/run-terraform";
 import type { Template } from "../../../../client/stacks/template";

@@ -1,6 +1,6 @@
-import type { StepEvent } from "../../../../lib/contracts/step-events";
-import type { ReplicaState } from "../../../../lib/contracts/requests/waits";
-import { WaitProgress } from "../../../../client/cluster/steps/deploy/wait-progress";
+import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
+import type { ReplicaState } from "../../../../machines/protocol/requests/waits";
+import { WaitProgress } from "../../../../client/cluster/provisioners/deploy/wait-progress";
 import { applyLine } from "../../../../client/terraform/apply-line";
 import { PlainLines } from "../../../../cli/deploy/progress/plain-lines";
 import { Tracker } from "../../../../cli/deploy/progress/tracker";

@@ -1,11 +1,8 @@
-import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
-import {
-  ClusterAccess,
-  Protection,
-} from "../../../../lib/mesos/workloads/task-properties/protection-options";
-import { PortProtocol } from "../../../../lib/mesos/workloads/task-properties/published-port";
+import { MesosJob } from "../../../../lib/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../../../lib/task/properties/mesos-task-props";
+import { ClusterAccess, Protection } from "../../../../lib/task/properties/protection-options";
+import { PortProtocol } from "../../../../lib/task/properties/published-port";
 import { importedCluster } from "../../../support/stacks";
 import { itemsOf, planFrom, planOf, synthesized, textOf, valuesOf } from "./plans";
 import { TestMaster } from "./test-master";

@@ -2,11 +2,11 @@ import { isStepType } from "../../../../client/terraform/plan";
 import { changesOf } from "../../../../cli/deploy/summary/changes";
 import { TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../../../lib/mesos/cluster/aws/cluster-props";
-import { HostCluster } from "../../../../lib/mesos/cluster/hosts/host-cluster";
-import type { HostClusterProps } from "../../../../lib/mesos/cluster/hosts/host-cluster-props";
-import type { MesosCluster } from "../../../../lib/mesos/cluster/aws/mesos-cluster";
-import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
+import type { MesosClusterProps } from "../../../../lib/cluster/aws/cluster-props";
+import { HostCluster } from "../../../../lib/cluster/hosts/host-cluster";
+import type { HostClusterProps } from "../../../../lib/cluster/hosts/host-cluster-props";
+import type { MesosCluster } from "../../../../lib/cluster/aws/mesos-cluster";
+import { MesosTask } from "../../../../lib/workloads/mesos-task";
 import { testCluster } from "../../../support/stacks";
 import { itemsOf, planOf, summaryOf, synthesized, textOf } from "./plans";
 

@@ -1,4 +1,4 @@
-import { HostCluster } from "../../../../lib/mesos/cluster/hosts/host-cluster";
+import { HostCluster } from "../../../../lib/cluster/hosts/host-cluster";
 import type { Template } from "../../../../client/stacks/template";
 import type { Values } from "../../../../client/terraform/plan";
 import { planOf, summaryOf, synthesized, textOf } from "./plans";

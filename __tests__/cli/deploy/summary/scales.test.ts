@@ -1,8 +1,8 @@
 import { resourcesOf } from "../../../../cli/deploy/summary/changes";
 import { writeScale } from "../../../../machines/launcher/model/scale";
-import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
-import { serviceSpec } from "../../../../lib/mesos/workloads/task-definitions/task-spec";
-import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
+import { MesosTask } from "../../../../lib/workloads/mesos-task";
+import { serviceSpec } from "../../../../lib/task/definition/render-spec";
+import type { MesosTaskProps } from "../../../../lib/task/properties/mesos-task-props";
 import { scaledByHand } from "../../../../cli/deploy/summary/scales";
 import { importedCluster } from "../../../support/stacks";
 import { testTask } from "../../../support/task-spec";

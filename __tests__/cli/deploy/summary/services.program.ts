@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { Fn, type TerraformStack, TerraformVariable } from "cdktf";
 
-import { TaskImage } from "../../../../lib/mesos/workloads/images/task-image";
-import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
-import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
-import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
-import { UpdateStrategy } from "../../../../lib/mesos/workloads/task-properties/update-strategy";
+import { TaskImage } from "../../../../lib/task/images/task-image";
+import { MesosJob } from "../../../../lib/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../../lib/workloads/mesos-task";
+import type { MesosTaskProps } from "../../../../lib/task/properties/mesos-task-props";
+import { UpdateStrategy } from "../../../../lib/task/properties/update-strategy";
 import { testCluster, importedCluster } from "../../../support/stacks";
 import { itemsOf, planOf, summaryOf, synthesized, textOf } from "./plans";
 

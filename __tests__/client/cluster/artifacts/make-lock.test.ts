@@ -5,7 +5,7 @@ import { makeLock } from "../../../../client/cluster/artifacts/make-lock";
 import { ARTIFACT_LOCK_CHARACTERS } from "../../../../lib/contracts/artifact-lock";
 import { type AptRoute, type ArtifactRoutes, CODENAMES } from "../../../../lib/contracts/artifact-route";
 import { sha256 } from "../../../../lib/contracts/hash";
-import { artifactRoutes } from "../../../../lib/mesos/node/node-artifacts";
+import { artifactRoutes } from "../../../../lib/machine/setup/machine-artifacts";
 import { testStack } from "../../../support/stacks";
 
 const KEY = { keyUrl: "https://own.example/key", keyFingerprint: "A".repeat(40) };

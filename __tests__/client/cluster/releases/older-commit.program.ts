@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 import { newSignature, readCheckout, withCommits } from "../../../../client/cluster/releases/checkout";
 import { judgeCommits } from "../../../../client/cluster/releases/older-commit";
-import { generationAt } from "../../../../lib/contracts/generation";
+import { generationAt } from "../../../../machines/protocol/generation";
 import { ALLOW_OLDER_VARIABLE, PERSON_VARIABLE } from "../../../../lib/contracts/release-format";
 import { Master } from "../../../launcher/services/master";
 import { specOf } from "../../../launcher/support/mesos-state";

@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable } from "cdktf";
 import { HostCluster, MesosCluster, MesosTask } from "../../../../lib";
-import { localStep } from "../../../../lib/mesos/ssh/step";
+import { localStep } from "../../../../lib/ssh/provisioner";
 import { ALL_KEYS_AT } from "../../../../client/cluster/ssh/records";
 import { type Purpose, StateCopies } from "../../../../client/cluster/state-copy";
 import { provideState } from "../../../../client/cluster/state-copy/current-states";
 import { Master } from "../../../../client/cluster/state-copy/master";
-import { accessTo, environmentFor, SLEEP_COMMAND, stepBundle } from "../steps/support";
+import { accessTo, environmentFor, SLEEP_COMMAND, stepBundle } from "../provisioners/support";
 
 // Jest's process.env is a copy, which neither children nor homedir get by themselves.
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => process.env.HOME }));

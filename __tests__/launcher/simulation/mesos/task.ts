@@ -1,4 +1,4 @@
-import { ONE_OFF_NAME } from "../../../../lib/contracts/one-off-format";
+import { ONE_OFF_NAME } from "../../../../machines/protocol/one-off-format";
 import { labelOf, type TaskInfo } from "../../../../machines/runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../../machines/runtime/model/ids";
 import type { Amounts } from "../../../../machines/runtime/model/mesos-json";

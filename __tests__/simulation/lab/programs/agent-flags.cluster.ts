@@ -32,7 +32,7 @@ const started: TestProgram[] = [];
 
 const ACLS = JSON.parse(
   fs.readFileSync(
-    path.join(__dirname, "../../../../lib/machine/rootfs/common/etc/cdktf-mesos/acls.json"),
+    path.join(__dirname, "../../../../machines/rootfs/common/etc/cdktf-mesos/acls.json"),
     "utf8",
   ),
 ) as Readonly<Record<string, unknown>>;
@@ -408,7 +408,7 @@ describe("mesos-agent", () => {
 
   it("runs an image of one's own as Docker does, with our programs", async () => {
     await agent.shell(`
-      cp --recursive ${path.join(__dirname, "../../../../lib/machine/rootfs/agent/opt/cdktf-mesos")} /opt/
+      cp --recursive ${path.join(__dirname, "../../../../machines/rootfs/agent/opt/cdktf-mesos")} /opt/
       mkdir /opt/cdktf-mesos-node && ln -s "$(command -v node)" /opt/cdktf-mesos-node/node
       mkdir /run/programs && cd /run/programs
       ln -s /usr/libexec/mesos-stand-in/bin real

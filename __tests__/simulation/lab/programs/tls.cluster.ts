@@ -1,15 +1,15 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { AUTHORITY_KEY, NODE_SECRETS } from "../../../../lib/mesos/node/node-secrets";
+import { AUTHORITY_KEY, NODE_SECRETS } from "../../../../lib/machine/setup/machine-secrets";
 import { NodeSandbox } from "../../../rootfs/node-sandbox";
 import { agentFlags, commandLine, FlagValues, masterFlags, writeSecrets } from "./machines/cluster";
 import { programsFolder } from "./machines/prepare";
 import { TestLab } from "./machines/test-lab";
 import { comesTrue, TestMachine, TestProgram } from "./machines/test-machine";
 
-const LIB = path.join(__dirname, "../../../../lib");
+const ROOTFS = path.join(__dirname, "../../../../machines/rootfs");
 const SECRETS = "/etc/cdktf-mesos/secrets";
-const UNITS = path.join(LIB, "machine/rootfs/agent/etc/systemd/system");
+const UNITS = path.join(ROOTFS, "agent/etc/systemd/system");
 const STRANGER = "/etc/test/stranger.pem";
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -98,7 +98,7 @@ const AS_NODES = `--config ${SECRETS}/curl`;
 
 /** Runs functions of our scripts on a machine, after their libraries. */
 const ours = (from: TestMachine, libraries: readonly string[], text: string) =>
-  from.shell([...libraries.map((name) => `source ${path.join(LIB, name)}`), text].join("; "));
+  from.shell([...libraries.map((name) => `source ${path.join(ROOTFS, name)}`), text].join("; "));
 
 const agents = async () =>
   Number(await master.shell(`curl -s ${AS_NODES} ${master.address}:5050/slaves | jq '.slaves | length'`));
@@ -145,30 +145,30 @@ const executorsFail = async (changes: Env) => {
 
 /** Every variable of ours, and what is different without it. */
 const WITHOUT: Readonly<Record<string, (changes: Env) => Promise<void>>> = {
-  LIBPROCESS_SSL_ENABLED: async (changes) => {
+  ROOTFSPROCESS_SSL_ENABLED: async (changes) => {
     await startMaster(changes);
     expect(await status(agent, "")).toBe(200);
   },
-  LIBPROCESS_SSL_KEY_FILE: async (changes) => {
+  ROOTFSPROCESS_SSL_KEY_FILE: async (changes) => {
     await start(master, "mesos-master", { ...masterFlags(master), zk: undefined }, changes).says(
       "SSL requires key!",
     );
   },
-  LIBPROCESS_SSL_CERT_FILE: async (changes) => {
+  ROOTFSPROCESS_SSL_CERT_FILE: async (changes) => {
     await start(master, "mesos-master", { ...masterFlags(master), zk: undefined }, changes).says(
       "SSL requires certificate!",
     );
   },
-  LIBPROCESS_SSL_CA_FILE: neverRegisters,
-  LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: async (changes) => {
+  ROOTFSPROCESS_SSL_CA_FILE: neverRegisters,
+  ROOTFSPROCESS_SSL_REQUIRE_CLIENT_CERT: async (changes) => {
     await startMaster(changes);
     expect(await status(agent, `--cacert ${SECRETS}/tls.pem`, `https://${master.address}:5050/health`)).toBe(
       200,
     );
   },
-  LIBPROCESS_SSL_VERIFY_IPADD: neverRegisters,
+  ROOTFSPROCESS_SSL_VERIFY_IPADD: neverRegisters,
   // it looks up the name of each client, which takes time, and no other address may have its certificate
-  LIBPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME: async (changes) => {
+  ROOTFSPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME: async (changes) => {
     await agent.write("/etc/test/master.pem", await master.shell(`cat ${SECRETS}/tls.pem`));
     const other = `${AS_NODES} --cert /etc/test/master.pem`;
     const program = await startMaster();
@@ -177,7 +177,7 @@ const WITHOUT: Readonly<Record<string, (changes: Env) => Promise<void>>> = {
     await startMaster(changes);
     expect(await status(agent, other)).toBe(0);
   },
-  LIBPROCESS_SSL_CIPHERS: async (changes) => {
+  ROOTFSPROCESS_SSL_CIPHERS: async (changes) => {
     await startMaster(changes);
     expect(await status(agent, AS_NODES)).toBe(0);
   },
@@ -213,7 +213,7 @@ describe("TLS between the parts of Mesos", () => {
     const node = ["common/opt/cdktf-mesos/lib/node.sh", "common/opt/cdktf-mesos/lib/services.sh"];
     const says = await ours(
       agent,
-      node.map((name) => `machine/rootfs/${name}`),
+      node,
       `mesos_answers ${at} && mesos_refuses_strangers ${at} && mesos_get ${at}/state | jq -r .slaves[].hostname`,
     );
     expect(says).toBe(agent.address);
@@ -234,8 +234,8 @@ describe("TLS between the parts of Mesos", () => {
   it("trusts no master with a certificate of another authority", async () => {
     await master.write("/etc/test/stranger.pem", await agent.shell(`cat ${STRANGER}`));
     await startMaster({
-      LIBPROCESS_SSL_KEY_FILE: STRANGER,
-      LIBPROCESS_SSL_CERT_FILE: STRANGER,
+      ROOTFSPROCESS_SSL_KEY_FILE: STRANGER,
+      ROOTFSPROCESS_SSL_CERT_FILE: STRANGER,
     });
     await (await startAgent()).says("Master disconnected");
 

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { START_VARIABLE } from "../../../../lib/contracts/container-spec";
-import { nodeArchive } from "../../../../lib/mesos/node/node-files";
+import { nodeArchive } from "../../../../lib/machine/setup/machine-files";
 import { modesFor } from "../../../../simulation/aws/account/namespace";
 import { OwnImages } from "../../../../simulation/rehearsal/mesos/own-images";
 import { within } from "../../../../simulation/lab/within";
@@ -125,7 +125,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
   });
 
   it("gets no health checks while a backup has stopped it", async () => {
-    const script = fs.readFileSync(shipped("mesos/workloads/volumes/backups/bin/volume-data"), "utf8");
+    const script = fs.readFileSync(shipped("machines/scripts/backups/bin/volume-data"), "utf8");
     const functions = script.slice(0, script.lastIndexOf("\ntrap "));
     const pause = `${functions}\nif [[ $(processes web) ]]; then freeze web; sleep 5; thaw; sleep 0.5; echo paused; fi`;
     const check = { timeout_seconds: 1, consecutive_failures: 3 };

@@ -2,7 +2,7 @@ import { MESSAGES } from "../../../../simulation/mesos/messages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { cloudConfig, deterministicGzip } from "../../../../lib/machine/cloud-config";
-import { nodeUserData } from "../../../../lib/mesos/node/node-user-data";
+import { nodeUserData } from "../../../../lib/machine/setup/machine-user-data";
 import { namespaceMode } from "../../../../simulation/aws/account/namespace";
 import { Instance } from "../../../../simulation/rehearsal/instance";
 import { Clusters } from "../../../../simulation/rehearsal/mesos/clusters";

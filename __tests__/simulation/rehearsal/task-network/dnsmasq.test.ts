@@ -5,7 +5,7 @@ import { hostsFile, serverLines } from "../../../../machines/agent/names/hosts";
 import { answerFromFiles, TTL_SEC } from "../../../../simulation/rehearsal/task-network/dnsmasq";
 import { temporaryDirectory } from "../support";
 
-const AGENT = join(__dirname, "../../../../lib/machine/rootfs/agent");
+const AGENT = join(__dirname, "../../../../machines/rootfs/agent");
 const REPLICAS = ["10.32.0.1", "10.32.0.2"];
 const HOSTS = { app: ["240.1.2.3"], "tasks.app": REPLICAS, idle: [], "six.weave.local": ["fd00::1"] };
 

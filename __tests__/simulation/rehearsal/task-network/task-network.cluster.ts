@@ -1,7 +1,7 @@
 import { APPLICATION_DNS } from "../../../../lib/contracts/ports";
 import type { TaskSpec } from "../../../../lib/contracts/task-spec";
-import { nodeArchive } from "../../../../lib/mesos/node/node-files";
-import { NODE_SECRETS } from "../../../../lib/mesos/node/node-secrets";
+import { nodeArchive } from "../../../../lib/machine/setup/machine-files";
+import { NODE_SECRETS } from "../../../../lib/machine/setup/machine-secrets";
 import { modesFor } from "../../../../simulation/aws/account/namespace";
 import { within } from "../../../../simulation/lab/within";
 import { runningAnywhere } from "../../../../simulation/mesos/cluster-state";

@@ -1,6 +1,6 @@
 /** Reads the pieces of nginx's configuration that people mount into nginx-proxy. */
-import { headersProblem } from "../../../mesos/workloads/task-properties/route-changes";
-import { brokenRule } from "../../../mesos/workloads/task-properties/route-checks";
+import { headersProblem } from "../../../task/properties/route-changes";
+import { brokenRule } from "../../../task/properties/route-checks";
 import type { MountedFile } from "../mounted-files";
 import type { Answer } from "../proxy-rule";
 import { GuardRefusal, OWN_LOGIN, type Setting, settingOf } from "../settings";

@@ -1,5 +1,5 @@
 /** Reads the variables of nginx-proxy and acme-companion: https://github.com/nginx-proxy/nginx-proxy/blob/main/docs/README.md */
-import { RouteProtocol } from "../../../mesos/workloads/task-properties/task-route";
+import { RouteProtocol } from "../../../task/properties/task-route";
 import type { ComposeService } from "../../planning/service";
 import { Fatal } from "../../reading/findings";
 import { membersOf } from "../../reading/tree";

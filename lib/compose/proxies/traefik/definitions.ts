@@ -1,5 +1,5 @@
 /** Finds the middlewares and services that a router of Traefik names. */
-import { RouteProtocol, type TaskRoute } from "../../../mesos/workloads/task-properties/task-route";
+import { RouteProtocol, type TaskRoute } from "../../../task/properties/task-route";
 import { mostReplicasOf } from "../../planning/resources";
 import type { ComposeService } from "../../planning/service";
 import type { Surroundings } from "../proxy-rule";

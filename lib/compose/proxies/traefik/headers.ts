@@ -1,5 +1,5 @@
 /** The middleware `headers`: https://doc.traefik.io/traefik/middlewares/http/headers/ */
-import { headersProblem } from "../../../mesos/workloads/task-properties/route-changes";
+import { headersProblem } from "../../../task/properties/route-changes";
 import type { Answer } from "../proxy-rule";
 import { isWritten, orRoutes, Refusal, type Setting, type Settings } from "../settings";
 

@@ -1,6 +1,6 @@
 /** Carries out Traefik's middlewares with the properties of a route: https://doc.traefik.io/traefik/middlewares/http/overview/ */
 import { posix } from "node:path";
-import { redirectTarget } from "../../../mesos/workloads/task-properties/task-route";
+import { redirectTarget } from "../../../task/properties/task-route";
 import { own } from "../../reading/tree";
 import type { Match } from "../matches";
 import type { MountedFiles } from "../mounted-files";

@@ -1,7 +1,7 @@
 /** Traefik's middleware `ratelimit`: https://doc.traefik.io/traefik/middlewares/http/ratelimit/ */
 import { MOST_LIMITS } from "../../../contracts/router";
-import { LIMIT_RANGES } from "../../../mesos/workloads/task-properties/route-checks";
-import type { RouteRateLimit } from "../../../mesos/workloads/task-properties/task-route";
+import { LIMIT_RANGES } from "../../../task/properties/route-checks";
+import type { RouteRateLimit } from "../../../task/properties/task-route";
 import { orRoutes, Refusal, type Setting, type Settings } from "../settings";
 
 const SECONDS: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3600, "": 1 };

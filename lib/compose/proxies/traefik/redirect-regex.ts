@@ -1,7 +1,7 @@
 /** The middleware `redirectregex`. The synth never runs a user's pattern on a text, because that could take for ever. */
-import { groupsOf, LOCATION, PATTERN_RULE } from "../../../mesos/workloads/task-properties/route-changes";
-import { brokenRule } from "../../../mesos/workloads/task-properties/route-checks";
-import type { RouteRedirect } from "../../../mesos/workloads/task-properties/task-route";
+import { groupsOf, LOCATION, PATTERN_RULE } from "../../../task/properties/route-changes";
+import { brokenRule } from "../../../task/properties/route-checks";
+import type { RouteRedirect } from "../../../task/properties/task-route";
 import { orRoutes, Refusal, type Setting, type Settings } from "../settings";
 
 /** A reference to a group, as Go writes it. */

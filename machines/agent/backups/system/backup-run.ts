@@ -6,7 +6,7 @@ import {
   SEALED,
   type StoredBackup,
   tagsOfNext,
-} from "../../../../lib/contracts/backup-format";
+} from "../../../protocol/backup-format";
 import { repositoryFolder } from "../../../../lib/contracts/backup-job";
 import { startIn } from "../../../../lib/contracts/container-spec";
 import { parseJson } from "../../../runtime/model/definition";

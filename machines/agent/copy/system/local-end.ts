@@ -1,7 +1,7 @@
 /** The end of a copy that runs in the command, on Linux or macOS. */
 import { pipeline, Readable, type Writable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { loaderCommand } from "../../../../lib/contracts/program-loader";
+import { loaderCommand } from "../../../protocol/program-loader";
 import { BrokenInput, IDLE_MS, Input } from "../../uploads/system/input";
 import type { Done, Entry, Flags, Pieces, Ready, Request, Source, Warn } from "../messages";
 import { bytesOf, moved, quoted, resolved } from "../paths";

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { Socket, type SocketConstructorOpts } from "node:net";
-import { openPipe } from "../../../../lib/contracts/named-pipe";
+import { openPipe } from "../../../protocol/named-pipe";
 
 /** The most that Linux grants without a capability: about 6,000 lines. HAProxy drops further ones instead of slowing down. */
 const PIPE_BYTES = 2 ** 20;

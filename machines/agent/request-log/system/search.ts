@@ -1,13 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
 import { attempt, parsed } from "../../../../lib/contracts/attempt";
-import {
-  type Found,
-  type Gap,
-  GAPS_FILE,
-  parseLine,
-  type Query,
-} from "../../../../lib/contracts/request-log";
+import { type Found, type Gap, GAPS_FILE, parseLine, type Query } from "../../../protocol/request-log";
 import { patternsOf, testOf } from "../conditions";
 import { Line } from "../line";
 import { Summary } from "../summary";

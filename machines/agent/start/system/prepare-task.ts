@@ -6,7 +6,7 @@ import { attempt } from "../../../../lib/contracts/attempt";
 import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/contracts/container-spec";
 import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
 import { DIGEST_FILE, IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
-import { DROPPED_OUTPUT } from "../../../../lib/contracts/script-lines";
+import { DROPPED_OUTPUT } from "../../../protocol/script-lines";
 import { type Image, imageOf, Misfit } from "../image";
 import {
   type LaunchInfo,

@@ -18,7 +18,7 @@ import { type Merge, merge, plain, type Uploaded } from "../three-way";
 import { IDLE_MS, Input } from "./input";
 import { type Earlier, KEEP_DAYS, keptFile, lacksData, UploadStore } from "./upload-store";
 import { VolumeTree } from "./volume-tree";
-import { eventOutput } from "../../../../lib/contracts/step-events";
+import { eventOutput } from "../../../protocol/provisioner-events";
 
 /** Bytes that an upload leaves free for the tasks, and bytes that a file takes beyond its size. */
 const [SPARE, BLOCK] = [64e6, 4096];

@@ -7,7 +7,7 @@ import { pipeline, Readable } from "node:stream";
 import { promisify } from "node:util";
 import { createGzip } from "node:zlib";
 import { sha256 } from "../../../../lib/contracts/hash";
-import { EVENTS_VARIABLE } from "../../../../lib/contracts/step-events";
+import { EVENTS_VARIABLE } from "../../../protocol/provisioner-events";
 import {
   lineage,
   readManifest,

@@ -5,7 +5,7 @@
  * `etc/failed-versions` has a line `SERVICE IMAGE` for each, the newest first. A line goes when the service gets that version again,
  * or has served with it after all.
  */
-import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { isFolderImage } from "../../../protocol/pin-format";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";

@@ -8,7 +8,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { sha256 } from "../../../../lib/contracts/hash";
-import type { MissingLayer } from "../../../../lib/contracts/requests/image-store";
+import type { MissingLayer } from "../../../protocol/requests/image-store";
 import { parseJson } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import { isDigest } from "../../pins/pins";

@@ -1,7 +1,7 @@
 import { FOLDER_REGISTRY } from "../../../../lib/contracts/image-build";
-import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { isFolderImage } from "../../../protocol/pin-format";
 import { MESOS_MASTER_PORT } from "../../../../lib/contracts/ports";
-import type { ImageStoreRequests } from "../../../../lib/contracts/requests/image-store";
+import type { ImageStoreRequests } from "../../../protocol/requests/image-store";
 import type { Handlers } from "../../api/handler";
 import { isDamaged } from "../../model/damage";
 import { isDigest } from "../../pins/pins";

@@ -1,6 +1,6 @@
 import { FOLDER_REGISTRY } from "../../../../lib/contracts/image-build";
-import { isFolderImage } from "../../../../lib/contracts/pin-format";
-import type { KnownImages } from "../../../../lib/contracts/requests/reports";
+import { isFolderImage } from "../../../protocol/pin-format";
+import type { KnownImages } from "../../../protocol/requests/reports";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";

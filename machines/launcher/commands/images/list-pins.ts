@@ -1,4 +1,4 @@
-import type { ListedPin } from "../../../../lib/contracts/pin-format";
+import type { ListedPin } from "../../../protocol/pin-format";
 import { type Task, type View } from "../../../runtime/model/view";
 import type { Handler } from "../../api/handler";
 import { jobNames } from "../../jobs/job-files";

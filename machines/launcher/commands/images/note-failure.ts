@@ -1,4 +1,4 @@
-import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { isFolderImage } from "../../../protocol/pin-format";
 import { imageOf } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import { readService, readServices } from "../../model/declared";

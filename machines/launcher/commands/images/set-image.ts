@@ -1,4 +1,4 @@
-import { isFolderImage } from "../../../../lib/contracts/pin-format";
+import { isFolderImage } from "../../../protocol/pin-format";
 import { labelOf } from "../../../runtime/model/definition";
 import { type Handler, Refusal } from "../../api/handler";
 import { jobFile, readJobDefinition } from "../../jobs/job-files";

@@ -4,9 +4,9 @@
  * `etc/versions` has a line `GENERATION IMAGE` for each, the newest first. A version gets there when another one replaces it, and only
  * if it has served and no service has failed with it: a bad one never pushes a good one out.
  */
-import { generationAt } from "../../../../lib/contracts/generation";
-import { isFolderImage } from "../../../../lib/contracts/pin-format";
-import type { StoredVersion } from "../../../../lib/contracts/requests/image-store";
+import { generationAt } from "../../../protocol/generation";
+import { isFolderImage } from "../../../protocol/pin-format";
+import type { StoredVersion } from "../../../protocol/requests/image-store";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";

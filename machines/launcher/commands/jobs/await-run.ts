@@ -1,4 +1,4 @@
-import type { RunEvent, RunResult } from "../../../../lib/contracts/requests/waits";
+import type { RunEvent, RunResult } from "../../../protocol/requests/waits";
 import type { Handler } from "../../api/handler";
 import { type Job, readJob } from "../../jobs/job-files";
 import type { Plan } from "../../jobs/plan";

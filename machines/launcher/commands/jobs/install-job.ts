@@ -1,5 +1,5 @@
 import { sha256 } from "../../../../lib/contracts/hash";
-import type { JobOptions, Upload } from "../../../../lib/contracts/requests/deploys";
+import type { JobOptions, Upload } from "../../../protocol/requests/deploys";
 import type { JobSettings } from "../../../../lib/contracts/task-spec";
 import { volumeResources } from "../../../runtime/model/definition";
 import { secondsOf } from "../../../runtime/model/ids";

@@ -1,5 +1,5 @@
 import { BACKUP_RESOURCE } from "../../../../lib/contracts/backup-job";
-import type { Shortage } from "../../../../lib/contracts/requests/waits";
+import type { Shortage } from "../../../protocol/requests/waits";
 import { jobFile, jobNames, readJobDefinition } from "../../jobs/job-files";
 import { mayRun, occupiedAgents, shortageOf } from "../../jobs/shortage";
 import { readServices } from "../../model/declared";

@@ -1,4 +1,4 @@
-import type { JobRun, JobState } from "../../../../lib/contracts/requests/status";
+import type { JobRun, JobState } from "../../../protocol/requests/status";
 import { parseJson } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";

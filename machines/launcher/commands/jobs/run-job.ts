@@ -1,4 +1,4 @@
-import { generationAt } from "../../../../lib/contracts/generation";
+import { generationAt } from "../../../protocol/generation";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { formerHashes, type Job, jobFile, statusFiles } from "../../jobs/job-files";

@@ -1,6 +1,6 @@
 /** Derives the definition of a one-off task from that of its service. */
 import { FORMAT_RESOURCE } from "../../../../lib/contracts/format";
-import { ONE_OFF_NAME, type OneOffRequest } from "../../../../lib/contracts/one-off-format";
+import { ONE_OFF_NAME, type OneOffRequest } from "../../../protocol/one-off-format";
 import {
   ALIAS_NETWORK_NAME,
   type CommandInfo,

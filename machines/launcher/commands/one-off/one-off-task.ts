@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { OneOffRequest } from "../../../../lib/contracts/one-off-format";
+import type { OneOffRequest } from "../../../protocol/one-off-format";
 import type { TaskInfo } from "../../../runtime/model/definition";
 import { oneOffId } from "../../../runtime/model/one-off";
 import { NO_LEADER } from "../../../runtime/model/view";

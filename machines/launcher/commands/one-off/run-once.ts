@@ -1,4 +1,4 @@
-import type { RunEnding, RunEvent, RunOnce } from "../../../../lib/contracts/requests/run-once";
+import type { RunEnding, RunEvent, RunOnce } from "../../../protocol/requests/run-once";
 import { offersLock } from "../../../runtime/model/paths";
 import type { Handler } from "../../api/handler";
 import type { Context } from "../command";

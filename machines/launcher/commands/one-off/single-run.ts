@@ -1,4 +1,4 @@
-import type { RunEnding, RunEvent } from "../../../../lib/contracts/requests/run-once";
+import type { RunEnding, RunEvent } from "../../../protocol/requests/run-once";
 import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import { ownLines } from "../../../runtime/model/executor-lines";
 import { hostOf } from "../../../runtime/model/mesos-json";

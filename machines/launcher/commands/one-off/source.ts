@@ -1,4 +1,4 @@
-import { generationAt } from "../../../../lib/contracts/generation";
+import { generationAt } from "../../../protocol/generation";
 import type { TaskInfo } from "../../../runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../runtime/model/ids";
 import type { Host } from "../../../runtime/system/ports";

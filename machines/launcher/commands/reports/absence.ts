@@ -1,6 +1,6 @@
 /** Explains why a replica is not running. */
 import { FORMAT_RESOURCE } from "../../../../lib/contracts/format";
-import type { ReplicaStatus } from "../../../../lib/contracts/requests/status";
+import type { ReplicaStatus } from "../../../protocol/requests/status";
 import type { Ranges, Scalar } from "../../../runtime/model/definition";
 import { fillId } from "../../../runtime/model/ids";
 import type { Agent } from "../../../runtime/model/view";

@@ -1,5 +1,5 @@
-import type { UpdateWait } from "../../../../lib/contracts/requests/deploys";
-import type { ServiceWait, WaitEvent, WaitResult } from "../../../../lib/contracts/requests/waits";
+import type { UpdateWait } from "../../../protocol/requests/deploys";
+import type { ServiceWait, WaitEvent, WaitResult } from "../../../protocol/requests/waits";
 import type { Task, View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { runsElsewhere } from "../../completions/rules";

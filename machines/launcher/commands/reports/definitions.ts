@@ -1,5 +1,5 @@
 /** The parts of installed definitions that commands need. */
-import type { BackupCommand } from "../../../../lib/contracts/requests/reports";
+import type { BackupCommand } from "../../../protocol/requests/reports";
 import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import type { Handler } from "../../api/handler";
 import { jobFile, jobNames } from "../../jobs/job-files";

@@ -1,6 +1,6 @@
-import type { Declaration, Routes } from "../../../../lib/contracts/declaration-format";
-import { generationAt } from "../../../../lib/contracts/generation";
-import { withFormerFields } from "../../../../lib/contracts/requests/former-names";
+import type { Declaration, Routes } from "../../../protocol/declaration-format";
+import { generationAt } from "../../../protocol/generation";
+import { withFormerFields } from "../../../protocol/requests/former-names";
 import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";

@@ -1,4 +1,4 @@
-import { type LogLines, logText } from "../../../../lib/contracts/requests/logs";
+import { type LogLines, logText } from "../../../protocol/requests/logs";
 import { cached } from "../../../runtime/model/cached";
 import { ownLines } from "../../../runtime/model/executor-lines";
 import { parseTaskId } from "../../../runtime/model/ids";

@@ -1,5 +1,5 @@
 /** Decides when a service counts as started. */
-import type { ReplicaState } from "../../../../lib/contracts/requests/waits";
+import type { ReplicaState } from "../../../protocol/requests/waits";
 import type { Periods } from "../../../runtime/model/periods";
 import { isSettled, type Task, type View } from "../../../runtime/model/view";
 import type { Wanted } from "../../model/declared";

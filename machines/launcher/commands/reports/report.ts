@@ -1,7 +1,7 @@
 /** Reports why a replica of a service does not start. */
 import { MISFIT_FILE } from "../../../../lib/contracts/image-settings";
-import type { ReplicaReport } from "../../../../lib/contracts/requests/waits";
-import { IMAGE_NOT_FOUND } from "../../../../lib/contracts/script-lines";
+import type { ReplicaReport } from "../../../protocol/requests/waits";
+import { IMAGE_NOT_FOUND } from "../../../protocol/script-lines";
 import { fillId, parseTaskId } from "../../../runtime/model/ids";
 import type { View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";

@@ -1,5 +1,5 @@
 import type { LiveTask } from "../../../../lib/contracts/release-format";
-import type { ReplicaStatus, TaskStatus } from "../../../../lib/contracts/requests/status";
+import type { ReplicaStatus, TaskStatus } from "../../../protocol/requests/status";
 import { imageOf } from "../../../runtime/model/definition";
 import type { MasterState } from "../../../runtime/model/mesos-json";
 import { NO_LEADER, type View, viewOf } from "../../../runtime/model/view";

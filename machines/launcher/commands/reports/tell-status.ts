@@ -1,4 +1,4 @@
-import type { ReplicaStatus, TaskStatus } from "../../../../lib/contracts/requests/status";
+import type { ReplicaStatus, TaskStatus } from "../../../protocol/requests/status";
 import { damageText } from "../../model/damage";
 import { inUse, readServices } from "../../model/declared";
 import type { Command } from "../command";

@@ -1,4 +1,4 @@
-import type { TaskUsage } from "../../../../lib/contracts/requests/status";
+import type { TaskUsage } from "../../../protocol/requests/status";
 import { parseJson } from "../../../runtime/model/definition";
 import {
   hostOf,

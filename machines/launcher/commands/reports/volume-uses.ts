@@ -1,5 +1,5 @@
 import { repositoryFolder } from "../../../../lib/contracts/backup-job";
-import type { VolumeUse } from "../../../../lib/contracts/requests/reports";
+import type { VolumeUse } from "../../../protocol/requests/reports";
 import type { TaskInfo } from "../../../runtime/model/definition";
 import type { Handler } from "../../api/handler";
 import { jobNames, readJobDefinition } from "../../jobs/job-files";

@@ -1,4 +1,4 @@
-import type { WaitEvent } from "../../../../lib/contracts/requests/waits";
+import type { WaitEvent } from "../../../protocol/requests/waits";
 import { portKey, type Uncertified, routeKey } from "../../../../lib/contracts/router";
 import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";

@@ -1,4 +1,5 @@
-import type { ServiceOptions, Upload } from "../../../../lib/contracts/requests/deploys";
+import type { ServiceOptions } from "../../../../lib/contracts/deploy-options";
+import type { Upload } from "../../../protocol/requests/deploys";
 import { type TaskSpec, versionOf } from "../../../../lib/contracts/task-spec";
 import { MOST_REPLICAS, parseJson, type TaskInfo, volumeResources } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";

@@ -1,4 +1,4 @@
-import { generationAt } from "../../../../lib/contracts/generation";
+import { generationAt } from "../../../protocol/generation";
 import { secondsOf } from "../../../runtime/model/ids";
 import { isSettled, type View } from "../../../runtime/model/view";
 import { readService, type Service } from "../../model/declared";

@@ -1,5 +1,5 @@
-import type { ParamsOf } from "../../../../lib/contracts/requests";
-import type { RemovalResult } from "../../../../lib/contracts/requests/deploys";
+import type { ParamsOf } from "../../../protocol/requests";
+import type { RemovalResult } from "../../../protocol/requests/deploys";
 import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
 import { recordRemoval } from "../../releases/record";

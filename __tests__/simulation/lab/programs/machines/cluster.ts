@@ -15,7 +15,7 @@ export const SECRETS = {
 /** Flags by name; true stands for one without a value, undefined for one that is left out. */
 export type FlagValues = Readonly<Record<string, string | true | undefined>>;
 
-const ROOTFS = path.join(__dirname, "../../../../../lib/machine/rootfs");
+const ROOTFS = path.join(__dirname, "../../../../../machines/rootfs");
 
 /** As our machines have them. */
 const IMAGE_GC = fs.readFileSync(path.join(ROOTFS, "agent/etc/cdktf-mesos/image-gc.json"), "utf8");

@@ -27,7 +27,7 @@ import { parseResources } from "../../../../../simulation/mesos/resources";
 
 const HOST = "127.0.0.1";
 const RULES = readAcls(
-  readFileSync(join(__dirname, "../../../../../lib/machine/rootfs/common/etc/cdktf-mesos/acls.json"), "utf8"),
+  readFileSync(join(__dirname, "../../../../../machines/rootfs/common/etc/cdktf-mesos/acls.json"), "utf8"),
 );
 const PRINCIPALS = ["agent", "launcher", "operator"];
 const CREDENTIALS = PRINCIPALS.map((principal) => ({ principal, secret: `${principal}-secret` }));

@@ -1,0 +1,156 @@
+import type { RequestName, ResultOf } from "../../../../machines/protocol/requests";
+import type { LogTopic } from "../../../../machines/protocol/requests/messages";
+import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
+import type { AskAll } from "../../data-guard";
+import { type Answer, type Call, type Masters, resultsOf } from "../../launcher/masters";
+import { LauncherError } from "../../launcher/session";
+
+/** How often masters that went away are asked, and the pause in between: long enough for a reboot. */
+const [TRIES, PAUSE_SEC] = [20, 10];
+
+/** Some firewalls refuse all connections until there is such a pause. */
+const LONG_PAUSE_SEC = 31;
+
+/** The access that a step needs to the computer where it runs. */
+export interface Surroundings {
+  readonly report: (event: StepEvent) => void;
+  /** The time in seconds since 1970. */
+  readonly now: () => number;
+  readonly sleep: (seconds: number) => Promise<void>;
+  /** Returns a function that pauses before the next try for a master that boots, or returns undefined once the time is up. */
+  readonly patience: () => () => Promise<void> | undefined;
+}
+
+/** Fails a step that has reported why. */
+export class Reported extends Error {}
+
+/** The launchers of a cluster as a step asks them, also while some masters reboot. It reports their logs. */
+export class Launchers {
+  public readonly report: Surroundings["report"];
+  /** Whether a request has waited for another operation, such as a restore. */
+  public hasWaited = false;
+  /** The leader first, once it is known. */
+  private hosts: readonly string[];
+  private readonly logged = new Set<string>();
+
+  constructor(
+    private readonly masters: Masters,
+    public readonly around: Surroundings,
+  ) {
+    this.hosts = masters.hosts;
+    this.report = around.report;
+  }
+
+  /**
+   * Asks all masters at once, and waits for those that boot.
+   *
+   * @throws LauncherError if the request has failed on one, or one stays away
+   */
+  public async all<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>[]> {
+    const answers = await Promise.all(
+      this.masters.hosts.map((host) => this.insist([host], this.around.patience(), call)),
+    );
+    const errors = answers.flatMap(({ error }) => error ?? []);
+    const [first] = [...errors.filter(({ isMissed }) => isMissed), ...errors];
+    if (first === undefined) return answers.map(({ result }) => result as ResultOf<Name>);
+    throw new LauncherError(
+      first.host,
+      first.code,
+      [...new Set(errors.map(({ message }) => message))].join("\n"),
+    );
+  }
+
+  /**
+   * Asks all masters at once, and returns the result or the error of each.
+   *
+   * @param waits whether each gets the time for a reboot
+   */
+  public each<Name extends RequestName>(
+    { waits }: { readonly waits: boolean },
+    ...call: Call<Name>
+  ): Promise<Answer<ResultOf<Name>>[]> {
+    return Promise.all(
+      this.hosts.map((host) => this.insist([host], waits ? this.rounds() : () => undefined, call)),
+    );
+  }
+
+  /** The results of the masters that answer at once. */
+  public readonly results: AskAll = async (request, params) =>
+    resultsOf(await this.each({ waits: false }, request, params));
+
+  /** Asks the leader, and the others in turn if that goes away. @throws LauncherError */
+  public any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
+    return this.among(this.hosts, ...call);
+  }
+
+  /** Asks these masters in turn, and gives them the time for a reboot. @throws LauncherError */
+  public async among<Name extends RequestName>(
+    hosts: readonly string[],
+    ...call: Call<Name>
+  ): Promise<ResultOf<Name>> {
+    const answer = await this.insist(hosts, this.rounds(), call);
+    if (answer.error !== undefined) throw answer.error;
+    return answer.result;
+  }
+
+  public get count(): number {
+    return this.hosts.length;
+  }
+
+  /** Asks one master, and does not wait for it. @throws LauncherError */
+  public on<Name extends RequestName>(
+    host: string,
+    ...[request, params]: Call<Name>
+  ): Promise<ResultOf<Name>> {
+    return this.masters.on(host, request, params, { onLog: this.log });
+  }
+
+  /** Takes the results of `all`. The leading master launches the tasks, so only it sees why one does not start. */
+  public noteLeader(results: readonly { readonly isLeading: boolean }[]): void {
+    this.putFirst(this.masters.hosts.filter((_, index) => results[index]?.isLeading));
+  }
+
+  /** Asks the masters which of them leads now. */
+  public async findLeader(): Promise<void> {
+    if (this.hosts.length === 1) return;
+    const answers = await this.each({ waits: false }, "is-leading", {});
+    this.putFirst(answers.filter(({ result }) => result).map(({ host }) => host));
+  }
+
+  private putFirst(hosts: readonly string[]): void {
+    this.hosts = [...new Set([...hosts, ...this.hosts])];
+  }
+
+  private async insist<Name extends RequestName>(
+    hosts: readonly string[],
+    pause: () => Promise<void> | undefined,
+    [request, params, listeners]: Call<Name>,
+  ): Promise<Answer<ResultOf<Name>>> {
+    for (let [tries, last] = [0, ""]; ; tries++) {
+      const host = hosts[tries % hosts.length] ?? "";
+      const answer = await this.masters.answerOf(host, request, params, { onLog: this.log, ...listeners });
+      const waiting = answer.error?.isMissed ? pause() : undefined;
+      if (answer.error === undefined || waiting === undefined) return answer;
+      const { message } = answer.error;
+      if (message !== last)
+        this.report({ text: `${message}; trying again, as it may be rebooting`, isOfConnection: true });
+      last = message;
+      await waiting;
+    }
+  }
+
+  private rounds(): () => Promise<void> | undefined {
+    let tries = 0;
+    return () =>
+      ++tries < TRIES ? this.around.sleep(tries === TRIES / 2 ? LONG_PAUSE_SEC : PAUSE_SEC) : undefined;
+  }
+
+  /** All masters log the same, so each line is reported once. */
+  private readonly log = (text: string, _: string, topic?: LogTopic): void => {
+    if (this.logged.has(text)) return;
+    this.logged.add(text);
+    this.hasWaited ||= topic === "operation";
+    const step = topic === "leaving-routes" ? "waiting until it gets no more requests" : undefined;
+    this.report({ text, isRoutine: topic !== undefined && topic !== "operation", step });
+  };
+}

@@ -1,0 +1,77 @@
+/** Signs the changes of a run of Terraform, and refuses a plain apply of an older commit. */
+import type { DeployStepInputs, OfRelease } from "../../../../lib/contracts/deploy-provisioners";
+import type { Signature } from "../../../../lib/contracts/release-format";
+import { mergedHistory } from "../../../../machines/protocol/release-history";
+import type { AskAll } from "../../data-guard";
+import {
+  type Checkout,
+  newSignature,
+  originOf,
+  readCheckout,
+  repositoriesOf,
+  withCommits,
+} from "../../releases/checkout";
+import { judgeCommits } from "../../releases/older-commit";
+import { report } from "../report";
+import { runId, runKind, sharedInRun } from "../terraform-run";
+import { withLaunchers } from "./connection";
+import type { Launchers } from "./launchers";
+
+/** The first step of a run that needs a folder reads it for all, so a checkout during the deploy does not split it. */
+const checkoutOf = ({ sources }: OfRelease): Checkout => readCheckout(process.cwd(), sources, sharedInRun);
+
+/** The signature for the changes of a step. */
+export function signatureOf(input: OfRelease): Signature {
+  const own = sharedInRun("signature", () => ({ ...newSignature(), id: runId() }));
+  return withCommits({ ...own, stack: input.stack }, checkoutOf(input));
+}
+
+/**
+ * Refuses a plain apply of an older commit, once for each task. The resource `Release` does so for all, before any other change. A deploy
+ * that fails leaves no such resource, so each step does it too.
+ *
+ * @returns the warnings
+ */
+export async function requireNewerCommit(
+  ask: AskAll,
+  input: OfRelease & { readonly name?: string },
+): Promise<readonly string[]> {
+  const { name, stack, sources } = input;
+  const isChecked = (task: string, is: boolean) => sharedInRun(`checked ${stack} ${task}`, () => is);
+  const checkout = checkoutOf(input);
+  if (repositoriesOf(checkout).length === 0 || (name && isChecked(name, false)) || runKind() !== "plain")
+    return [];
+  const names = name === undefined ? Object.keys(sources.folders) : [name];
+  const answers = await ask("live-commits", { names });
+  const { refusal, warnings } = judgeCommits(checkout, answers);
+  if (refusal !== undefined) throw new Error(refusal);
+  if (answers.length > 0) for (const task of names) isChecked(task, true);
+  return warnings;
+}
+
+/** The creation of that resource, which comes last. The deploy has succeeded by then, so this only warns. The state stays current. */
+export async function recordRelease(input: DeployStepInputs["record-release"]): Promise<void> {
+  await withLaunchers(input, ({ launchers }) => recordReleaseOnMasters(launchers, input), {
+    isPassive: true,
+  }).catch(({ message }: Error) =>
+    report({ text: `warning: the end of this deploy was not recorded: ${message}` }),
+  );
+}
+
+/** Also gives a new master the history, if it was replaced without a hand-over. @throws LauncherError if no master has recorded it */
+export async function recordReleaseOnMasters(launchers: Launchers, input: OfRelease): Promise<void> {
+  const checkout = checkoutOf(input);
+  const declared = [...repositoriesOf(checkout), undefined].map((repository) => ({
+    ...originOf(checkout, repository),
+    names: [...checkout.tasks].flatMap(([name, own]) => (own?.folder === repository?.folder ? name : [])),
+  }));
+  const answers = await launchers.each({ waits: false }, "record-release", {
+    by: signatureOf(input),
+    declared,
+  });
+  const beginnings = new Set(answers.flatMap(({ result }) => result ?? []));
+  if (beginnings.size === 0) throw answers[0]?.error ?? new Error("the cluster has no master");
+  if (beginnings.size === 1) return;
+  const histories = await launchers.results("releases", {});
+  await launchers.each({ waits: false }, "add-releases", { history: mergedHistory(histories) });
+}

@@ -1,0 +1,310 @@
+import type { Lb as AwsLb } from "@cdktf/provider-aws/lib/lb";
+import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
+import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
+import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
+import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
+import type { TerraformProvider } from "cdktf";
+import { Construct } from "constructs";
+import { ROUTER_HEALTH_PATH } from "../../contracts/router";
+import { ValidationError } from "../../errors";
+import { validateCidrs } from "../../network/cidr-checks";
+import { byFamily } from "../../network/ipv6";
+import { Network } from "../../network/network";
+import { followProvider } from "../../private/aws-provider";
+import { requireAwsProvider } from "../../private/aws-provider-version";
+import { validateKind } from "../../private/property-kinds";
+import { checkedProps } from "../../private/checked-props";
+import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
+import { validateOpenPort } from "../firewall/firewall";
+import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
+import { ROUTER_PORTS, SSH_PORT } from "../../contracts/ports";
+import { invalid, shown, validateForm, validateIdentifier } from "../../private/value-checks";
+import { keepPath } from "../../private/rename-guard";
+
+/** Properties for `LoadBalancer`. */
+export interface LoadBalancerProps {
+  /** The cluster whose agents get the requests. Its network needs at least 2 zones, with public subnets unless `internetFacing` is false. */
+  readonly cluster: MesosCluster;
+  /**
+   * Port at which every agent serves HTTP. It must not be one that the machines use among themselves.
+   *
+   * On a cluster with `router`, 80 forwards to the routers. They then order no certificates, and `router.cidrs` opens no port.
+   */
+  readonly port: number;
+  /**
+   * Networks that may connect to the load balancer, like `["203.0.113.0/24"]`.
+   *
+   * With an IPv6 network, it serves IPv6 too, and `domainName` gets an AAAA record. That needs an IPv6 network in `router.cidrs` of the
+   * cluster. In an existing VPC, its subnets need IPv6 ranges and a route for them.
+   */
+  readonly cidrs: string[];
+  /**
+   * Path for health checks. An agent gets requests as long as it answers this path with status 200.
+   *
+   * @default - that of the routers if `port` forwards to them, else "/"
+   */
+  readonly healthCheckPath?: string;
+  /**
+   * Domain name of the load balancer, like `shop.example.com`.
+   *
+   * @default - the name AWS gives it
+   */
+  readonly domainName?: string;
+  /**
+   * Id of the Route 53 zone that gets a record for `domainName`. For an internal load balancer, it may be a private zone.
+   *
+   * @default - no record; point `domainName` to `dnsName` yourself
+   */
+  readonly hostedZoneId?: string;
+  /**
+   * ARN of the ACM certificate for `domainName`, in the region of the cluster. With it, the load balancer serves HTTPS
+   * on port 443, and port 80 redirects there.
+   *
+   * @default - no certificate: HTTP on port 80
+   */
+  readonly certificateArn?: string;
+  /**
+   * Name of the S3 bucket for access logs. Its policy must allow the load balancer to write.
+   *
+   * @default - no access logs
+   * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/application/enable-access-logging.html
+   */
+  readonly accessLogBucket?: string;
+  /**
+   * Whether the load balancer has public addresses. If not, it is internal: for clients in the VPC and in networks that are connected to
+   * it. Put their private ranges into `cidrs`. It then uses the private subnets if the network has any.
+   *
+   * A change replaces the load balancer, which takes some minutes and changes `dnsName`.
+   *
+   * @default true
+   */
+  readonly internetFacing?: boolean;
+  /**
+   * The `AwsProvider` of the load balancer. It must be for the cluster's region and account.
+   *
+   * @default - that of the cluster; in another stack, the one with the same alias, or else that stack's default provider
+   */
+  readonly provider?: TerraformProvider;
+}
+
+/**
+ * Security policy that the AWS console suggests: TLS 1.3 and 1.2, only with ciphers that have forward secrecy.
+ *
+ * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/application/describe-ssl-policies.html
+ */
+const TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06";
+
+/**
+ * An application load balancer that forwards requests to one port of all agents of a cluster. It costs about $26 a month.
+ *
+ * An agent gets no requests after 2 failed checks, 10 seconds apart. If all fail, all get requests. HTTPS uses TLS 1.2 and 1.3.
+ *
+ * Creating or deleting it takes some minutes. Your certificate, zone and log bucket stay. It has no web firewall, and no deletion
+ * protection, so that one destroy removes everything.
+ */
+export class LoadBalancer extends Construct {
+  /** URL of the load balancer, like `https://shop.example.com`. */
+  public readonly url: string;
+  /** DNS name that AWS gives the load balancer. */
+  public readonly dnsName: string;
+  private readonly parts: BalancerParts;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: LoadBalancerProps,
+  ) {
+    super(scope, id);
+    this.props = props = checkedProps(this, "LoadBalancerProps", props);
+    validateLoadBalancer(this, props);
+    requireAwsProvider(this);
+    followProvider(this, props.cluster, props.provider);
+    const { cluster, port, accessLogBucket, internetFacing = true } = props;
+    keepPath(this, [`balancer ${cluster.clusterName} ${port}`]);
+    this.register();
+    const parts = (this.parts = new BalancerParts(this, cluster, {
+      name: "balancer",
+      title: "load balancer",
+    }));
+    const tls = props.certificateArn !== undefined;
+    const { ipv4, ipv6 } = byFamily(props.cidrs);
+    const allow = (family: string, cidrs: string[]) => {
+      parts.allowFromCidrs(`Http${family}`, 80, cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
+      if (tls) parts.allowFromCidrs(`Https${family}`, 443, cidrs, "HTTPS");
+    };
+    allow("", ipv4);
+    if (ipv6.length > 0) allow("Ipv6", ipv6);
+    parts.allowToAgents("", port);
+    const balancer = parts.createBalancer({
+      loadBalancerType: "application",
+      internal: !internetFacing,
+      subnets: subnetsOf(props),
+      // Without a value, the provider would keep IPv6 once it was on.
+      ipAddressType: ipv6.length > 0 ? "dualstack" : "ipv4",
+      dropInvalidHeaderFields: true,
+      accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
+    });
+    const targets = this.createTargets();
+    this.listen(balancer, targets);
+    this.nameIt(balancer);
+    this.dnsName = balancer.dnsName;
+    this.url = `${tls ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
+    cluster._launcher.output.addUrl(this, this.url, !internetFacing);
+    if (leadsToRouters(props)) cluster._routers.addUrl(this, this.url);
+  }
+
+  /** Tells the cluster to which port of its agents it forwards. */
+  private register(): void {
+    const { props } = this;
+    const { cluster, port } = props;
+    cluster._launcher.servedPorts.add(port);
+    cluster._routers.balancedPorts.add(port);
+    cluster._launcher.exposure.open(this, {
+      port,
+      cidrs: props.cidrs,
+      via: "load balancer",
+      name: this.node.path,
+    });
+    if (leadsToRouters(props)) {
+      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
+      const isPlain = props.certificateArn === undefined;
+      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
+    }
+  }
+
+  private createTargets(): string {
+    const { cluster, port, healthCheckPath } = this.props;
+    const { arn } = new AwsTargetGroup(this, "Targets", {
+      vpcId: cluster.network.vpcId,
+      port,
+      protocol: "HTTP",
+      targetType: "instance",
+      healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.props) ? ROUTER_HEALTH_PATH : "/")),
+      tags: this.parts.tags(),
+      // A changed port replaces the group, and the old one is in use until the listener has moved.
+      lifecycle: { createBeforeDestroy: true },
+    });
+    // More masters must not give the other agents new numbers.
+    const masters = cluster._launcher.agents.masters?.count ?? 0;
+    cluster._eachAgent(
+      ({ instanceId }, number, key) =>
+        new AwsTargetGroupAttachment(this, number > masters ? `Agent${number - masters}` : key, {
+          targetGroupArn: arn,
+          targetId: instanceId as string,
+          port,
+        }),
+    );
+    return arn;
+  }
+
+  private listen(balancer: AwsLb, targetGroupArn: string): void {
+    const { certificateArn } = this.props;
+    const forward = [{ type: "forward", targetGroupArn }];
+    const redirect = [
+      { type: "redirect", redirect: { protocol: "HTTPS", port: "443", statusCode: "HTTP_301" } },
+    ];
+    new AwsListener(this, "Http", {
+      loadBalancerArn: balancer.arn,
+      port: 80,
+      protocol: "HTTP",
+      defaultAction: certificateArn === undefined ? forward : redirect,
+      tags: this.parts.tags(80),
+    });
+    if (certificateArn === undefined) return;
+    new AwsListener(this, "Https", {
+      loadBalancerArn: balancer.arn,
+      port: 443,
+      protocol: "HTTPS",
+      sslPolicy: TLS_POLICY,
+      certificateArn,
+      defaultAction: forward,
+      tags: this.parts.tags(443),
+    });
+  }
+
+  private nameIt(balancer: AwsLb): void {
+    const { domainName, hostedZoneId } = this.props;
+    if (domainName === undefined || hostedZoneId === undefined) return;
+    new AwsRoute53Record(this, "Record", { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer) });
+    if (byFamily(this.props.cidrs).ipv6.length === 0) return;
+    const record = { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer), type: "AAAA" };
+    new AwsRoute53Record(this, "Ipv6Record", record);
+  }
+}
+
+const [{ port: ROUTER_HTTP }, { port: ROUTER_HTTPS }] = ROUTER_PORTS;
+
+function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
+  return cluster._routers.options !== undefined && port === ROUTER_HTTP;
+}
+
+function subnetsOf({ cluster: { network }, internetFacing = true }: LoadBalancerProps): string[] {
+  return !internetFacing && network.privateSubnetIds.length > 0
+    ? network.privateSubnetIds
+    : network.publicSubnetIds;
+}
+
+function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
+  validateKind(scope, "internetFacing", props.internetFacing, { kind: "flag" });
+  const zones = subnetsOf(props).length;
+  if (zones >= 2) return;
+  const fix =
+    zones === 0
+      ? "give its network 'publicSubnetIds', or set 'internetFacing' to false"
+      : "give its network another zone";
+  throw new ValidationError(
+    scope,
+    `'cluster' must be in a network with ${props.internetFacing === false ? "" : "public "}subnets in two zones or more, got ${zones}; ${fix}`,
+  );
+}
+
+function validateIpv6(scope: Construct, props: LoadBalancerProps): void {
+  const { network, _routers: routers } = props.cluster;
+  const [cidr] = byFamily(props.cidrs).ipv6;
+  if (cidr === undefined) return;
+  if (!routers.hasIpv6) {
+    const fix = "add it to 'router.cidrs' of the cluster too, or remove it";
+    throw invalid(scope, "cidrs", "have no IPv6 network while the cluster has none", cidr, fix);
+  }
+  if (network instanceof Network && subnetsOf(props) !== network.publicSubnetIds) {
+    const fix = "remove it, or set 'internetFacing' to true";
+    throw invalid(scope, "cidrs", "have no IPv6 network in private subnets, which have IPv4 only", cidr, fix);
+  }
+}
+
+const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
+
+/** Refuses values that AWS would refuse only once the cluster is up. */
+function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void {
+  const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
+  validateSubnets(scope, props);
+  validateOpenPort(scope, props.port, SSH_PORT, props.cluster._launcher.mastersRunTasks);
+  if (cluster._routers.options !== undefined && props.port === ROUTER_HTTPS) {
+    throw new ValidationError(
+      scope,
+      `'port' must serve HTTP, got ${props.port}, at which the routers serve HTTPS; use ${ROUTER_HTTP}, or a NetworkLoadBalancer`,
+    );
+  }
+  validateCidrs(scope, "cidrs", props.cidrs, { allowsIpv6: true });
+  validateIpv6(scope, props);
+  validateForm(
+    scope,
+    "healthCheckPath",
+    healthCheckPath,
+    /^\/[\w./?=&~+-]{0,1023}$/,
+    'a path like "/health"',
+  );
+  validateForm(scope, "domainName", domainName, DOMAIN_NAME, 'a name like "shop.example.com"');
+  const rule = "the ARN of an ACM certificate, like arn:aws:acm:eu-west-1:…";
+  validateForm(scope, "certificateArn", certificateArn, CERTIFICATE_ARN, rule);
+  validateIdentifier(scope, "hostedZoneId", hostedZoneId);
+  validateIdentifier(scope, "accessLogBucket", accessLogBucket);
+  if (domainName !== undefined) return;
+  for (const [property, value] of Object.entries({ hostedZoneId, certificateArn })) {
+    if (value === undefined) continue;
+    throw new ValidationError(
+      scope,
+      `'${property}' must come with 'domainName', got ${shown(value)} alone; give the name it is for`,
+    );
+  }
+}

@@ -1,8 +1,0 @@
-import { type ContainerStart, START_VARIABLE } from "./container-spec";
-import type { CommandInfo } from "./definition-format";
-
-/** Adds the variable in which a container's spec reaches the agent. */
-export function withStartVariable(command: CommandInfo, start: ContainerStart): CommandInfo {
-  const own = { name: START_VARIABLE, value: JSON.stringify(start) };
-  return { ...command, environment: { variables: [...(command.environment?.variables ?? []), own] } };
-}

@@ -1,0 +1,41 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import type { ITerraformDependable, TerraformResource } from "cdktf";
+import type { Construct } from "constructs";
+import { FORMAT_RESOURCE } from "../contracts/format";
+import { localStep } from "../ssh/provisioner";
+import { type LauncherAccess, onMasters } from "./launcher-access";
+import { waitFor } from "./preparations";
+
+/** The part of a `Launcher` that the check needs. */
+interface CheckingLauncher extends Construct, LauncherAccess {
+  readonly isPlainMesos: boolean;
+  /** The resources that exist once the agents have joined and the masters have the launcher. */
+  readonly files: { upload(): ITerraformDependable[] };
+}
+
+/**
+ * Stops a deploy before it uploads files or installs any service or job, if no agent offers the resource of the format, which every
+ * task asks for. It names the agents that lack it. A plain Mesos and a cluster without tasks get no such check.
+ */
+export class AgentCheck {
+  private check?: NullResource;
+
+  constructor(private readonly launcher: CheckingLauncher) {}
+
+  /** Holds a resource back until the check has passed. */
+  public hold(resource: TerraformResource): void {
+    const { launcher } = this;
+    if (launcher.isPlainMesos) return;
+    this.check ??= new NullResource(launcher, "AgentCheck", {
+      triggers: { needs: FORMAT_RESOURCE },
+      dependsOn: launcher.files.upload(),
+      provisioners: [localStep(launcher, "check-agents", onMasters(launcher))],
+    });
+    waitFor(resource, this.check);
+  }
+
+  /** Holds the check back until a resource exists, and with it all that the check holds. Call it after `hold`. */
+  public follow(earlier: ITerraformDependable): void {
+    if (this.check !== undefined) waitFor(this.check, earlier);
+  }
+}

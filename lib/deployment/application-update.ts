@@ -1,0 +1,107 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { Lazy, TerraformLocal, Token } from "cdktf";
+import { Construct } from "constructs";
+import { DEPLOY_ID } from "../contracts/deploy-id";
+import { SPEC_TRIGGER } from "../contracts/spec-record";
+import { sha256 } from "../contracts/hash";
+import type { ApplicationStep } from "../contracts/deploy-provisioners";
+import type { ApplicationDeploy } from "../contracts/deploy-options";
+import { withMetadata } from "../private/with-metadata";
+import { localStep } from "../ssh/provisioner";
+import { awaitedBy } from "../task/properties/task-link";
+import type { TaskSettings } from "../task/properties/task-rules";
+import { type LauncherAccess, onMasters } from "./launcher-access";
+import type { Release } from "./release";
+import type { TaskPolicies } from "./task-policies";
+
+const ID = "Whole update";
+
+/**
+ * Updates the services and jobs in its scope as a whole: if one fails, the others roll back. Their resources have succeeded by then, so
+ * Terraform would not run them again. The masters therefore keep what they have undone, and repeat it at the first step of the next
+ * deploy. There always is such a step, because a deploy that fails does not create this construct's resource.
+ */
+export class ApplicationUpdate extends Construct {
+  /** The one that a task or a job belongs to, if any. */
+  public static of(task: Construct): ApplicationUpdate | undefined {
+    const found = task.node.scope?.node.tryFindChild(ID);
+    return found instanceof ApplicationUpdate ? found : undefined;
+  }
+
+  private readonly services = new Map<string, NullResource>();
+  private readonly steps: NullResource[] = [];
+  private readonly deploy: ApplicationDeploy;
+
+  /**
+   * @param folder that of its Compose file
+   * @param patient the services whose `startTimeoutSec` the user has set
+   * @param afterStart for each service and job, the services whose start is enough for it
+   */
+  constructor(
+    scope: Construct,
+    private readonly launcher: LauncherAccess & {
+      readonly policies: TaskPolicies;
+      readonly release: Release;
+      readonly tasks: { waitingFor(taskName: string): string[] };
+    },
+    name: string,
+    public readonly folder: string,
+    private readonly patient: ReadonlySet<string>,
+    private readonly afterStart: ReadonlyMap<string, readonly string[]>,
+  ) {
+    super(scope, ID);
+    // Every step has them all, so they are in the configuration only once.
+    const versions = new TerraformLocal(this, "Versions", Lazy.anyValue({ produce: () => this.versions() }));
+    this.deploy = { name, deploy: DEPLOY_ID, versions: Token.asStringMap(versions.expression) };
+  }
+
+  /** Whether a version of a service that keeps crashing fails early, even while the old one serves. */
+  public givesUp(taskName: string): boolean {
+    return !this.patient.has(taskName);
+  }
+
+  /** The part of a service or a job in the update. Call it at synth, when all tasks are known. */
+  public stepOf(spec: TaskSettings): ApplicationStep {
+    const own = this.defersHealth(spec) ? [spec.taskName] : [];
+    return {
+      ...this.deploy,
+      awaited: awaitedBy(spec),
+      started: [...(this.afterStart.get(spec.taskName) ?? []), ...own],
+    };
+  }
+
+  /** Registers the resource that starts a service. */
+  public addService(taskName: string, resource: NullResource): void {
+    this.services.set(taskName, resource);
+    this.addStep(resource);
+  }
+
+  /** Registers a resource that may fail the update, such as the run of a job. */
+  public addStep(resource: NullResource): void {
+    if (this.steps.push(resource) > 1) return;
+    const last = new NullResource(this, "Resource", {
+      triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
+      provisioners: [
+        localStep(this, "end-update", {
+          ...onMasters(this.launcher),
+          ...this.launcher.release.inputFor([...this.services.keys()][0]),
+          application: this.deploy,
+        }),
+      ],
+    });
+    this.launcher.policies.keepLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
+  }
+
+  /** Whether its resource may end once it has started. Only the steps of this application can wait for its health by themselves. */
+  private defersHealth({ taskName, healthCheck }: TaskSettings): boolean {
+    if (healthCheck === undefined) return false;
+    const others = this.launcher.tasks.waitingFor(taskName).map((name) => this.afterStart.get(name));
+    return !others.includes(undefined) && others.some((names) => names?.includes(taskName));
+  }
+
+  private versions(): Record<string, string> {
+    const hashOf = ({ triggersInput }: NullResource) =>
+      sha256(triggersInput?.[SPEC_TRIGGER] ?? "").slice(0, 16);
+    return Object.fromEntries([...this.services].map(([name, resource]) => [name, hashOf(resource)]));
+  }
+}

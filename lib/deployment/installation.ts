@@ -1,0 +1,69 @@
+import { Fn, type LocalExecProvisioner } from "cdktf";
+import type { Construct } from "constructs";
+import type { TaskSpec } from "../contracts/task-spec";
+import type { Launcher } from "./launcher";
+import type { TaskInstallation } from "../contracts/deploy-provisioners";
+import { childOf } from "../private/shared-children";
+import { localStep } from "../ssh/provisioner";
+import { FilesAsset } from "../task/definition/files-asset";
+import { definitionText } from "../task/definition/task-definition";
+import type { FilesArchive } from "../task/properties/files-archive";
+import type { TaskSecret } from "../task/properties/task-secret";
+import { onMasters } from "./launcher-access";
+import { sentSecrets } from "./terraform-secrets";
+import { PASSIVE_TRIGGERS } from "../contracts/spec-record";
+
+/** The generation always differs, and the fingerprints do on another computer, so only the other triggers may replace a resource. */
+export const KEEP_GENERATION = { ignoreChanges: PASSIVE_TRIGGERS.map((name) => `triggers["${name}"]`) };
+
+/** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters. */
+export function generationTrigger(): Record<string, string> {
+  return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
+}
+
+/** The spec, secrets and files with which a launcher installs a service or a job. */
+export interface Uploads {
+  readonly spec: TaskSpec;
+  readonly secrets?: Record<string, TaskSecret>;
+  /** The content of its `files`. */
+  readonly archive?: FilesArchive;
+}
+
+/**
+ * The provisioners that install a task on every launcher. If one cannot be reached, nothing changes.
+ *
+ * Terraform hides the output of a step that gets an ephemeral value, so a step of its own sends the secrets that only Terraform knows.
+ *
+ * @param step makes the last provisioner
+ */
+export function installOnLaunchers(
+  scope: Construct,
+  launcher: Launcher,
+  name: string,
+  { spec, secrets = {}, archive }: Uploads,
+  step: (input: TaskInstallation) => LocalExecProvisioner,
+): LocalExecProvisioner[] {
+  const task = { ...onMasters(launcher), name, owner: launcher.owner };
+  const sent = sentSecrets(scope, secrets);
+  const last = step({
+    ...task,
+    ...launcher.release.inputFor(name),
+    spec: partsOf(definitionText(spec)),
+    secretFiles: Object.entries(secrets).flatMap(([key, { _file }]) =>
+      _file === undefined ? [] : [[definitionText(key), _file] as const],
+    ),
+    archiveFile: archive && childOf(scope, "Files", (id) => new FilesAsset(scope, id, archive)).path,
+    hasHeldSecrets: sent.length > 0 || undefined,
+  });
+  return [...sent.map((input) => localStep(scope, "stage-secrets", { ...task, ...input })), last];
+}
+
+/**
+ * Cuts a text at its Terraform values. A sensitive one would hide the output of the step, which never prints it. With `Fn` around them,
+ * cdktf would warn of each value that has text around it.
+ */
+function partsOf(text: string): string[] {
+  return text
+    .split(/(\$\{TfToken\[[^\]]*\]\})/)
+    .map((part, index) => (index % 2 === 0 ? part : `\${nonsensitive(sensitive(${part}))}`));
+}

@@ -1,0 +1,200 @@
+/** Makes a service or a job known to the parts of its cluster's launcher: first its name, and then its resources. */
+import type { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { type ITerraformDependable, Lazy } from "cdktf";
+import type { Construct } from "constructs";
+import { followProvider } from "../private/aws-provider";
+import { dropCircularWaits } from "../private/circular-waits";
+import { ImageRights, mayBeInEcr } from "../task/definition/image-rights";
+import { FINGERPRINTS_TRIGGER, VALUE_PREFIX } from "../contracts/spec-record";
+import { fingerprintsTrigger } from "../task/definition/fingerprints";
+import { atSynth } from "../private/synth-output";
+import {
+  hasLazyText,
+  refuseSensitiveValues,
+  specTriggers,
+  withLazyTexts,
+} from "../task/definition/spec-record";
+import { SecretRights } from "../task/definition/secret-rights";
+import type { CompleteTask } from "../task/properties/task-rules";
+import { ApplicationUpdate } from "./application-update";
+import { Applications } from "./applications";
+import { warnOfAwsMistakes } from "./aws-warnings";
+import { Launcher } from "./launcher";
+import { preparationsOf, waitFor } from "./preparations";
+import { childOf } from "../private/shared-children";
+import { type TaskSpec } from "../contracts/task-spec";
+import { awaitedBy } from "../task/properties/task-link";
+import { useUploads } from "../task/volumes/uploads/upload-users";
+import { limitSecrets } from "./terraform-secrets";
+
+/** The resources of a task. A service has one for all three purposes. */
+export interface TaskResources {
+  /** It installs the task on the masters. */
+  readonly installed: NullResource;
+  /** It is replaced when the spec changes. */
+  readonly version: NullResource;
+  /** Those that start after the task wait for it. */
+  readonly done: NullResource;
+}
+
+/**
+ * Declares a service or a job, and uploads the launcher if it is the first task.
+ *
+ * @param runsOnDeploy is given only for a job
+ * @returns the dependencies of its resource: the launcher, the routers, the rights to its image and secrets, its aliases, and its volumes
+ * @throws ValidationError when its name or a route is taken
+ */
+export function declareTask(
+  scope: Construct,
+  task: CompleteTask,
+  runsOnDeploy?: boolean,
+): ITerraformDependable[] {
+  const [launcher, isJob] = [Launcher.of(task.cluster), runsOnDeploy !== undefined];
+  launcher.tasks.add(scope, task, runsOnDeploy);
+  warnOfAwsMistakes(scope, launcher, task);
+  const routers = isJob ? [] : launcher.routes.add(scope, task);
+  launcher.teardown.add(task.taskName, isJob);
+  launcher.folderImages?.addTask(task.image, task.taskName);
+  launcher.files.requireGate();
+  launcher.release.add(
+    task.taskName,
+    launcher.folderImages?.folderOf(task.image) ?? ApplicationUpdate.of(scope)?.folder,
+  );
+  return [
+    launcher.teardown.services,
+    ...launcher.files.upload(),
+    ...routers,
+    ...imageRights(launcher, task),
+    ...aliases(scope, launcher, task),
+    ...secretRights(scope, launcher, task),
+    ...new Set(task.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
+  ];
+}
+
+/** Puts the resources of a declared task into the order of a deploy. */
+export function connectTask(
+  scope: Construct,
+  task: CompleteTask,
+  spec: TaskSpec,
+  { installed, version, done }: TaskResources,
+): void {
+  const launcher = Launcher.of(task.cluster);
+  useUploads(task, [installed, done], {
+    repair: launcher.repair,
+    prepareFor(uploaded) {
+      prepareFor(launcher, task, uploaded);
+      // Other tasks wait for the same upload, and this one may depend on them.
+      dropCircularWaits(uploaded, () => task.dependsOn ?? []);
+    },
+  });
+  prepareFor(launcher, task, installed);
+  useRole(scope, launcher, task, installed);
+  limitSecrets(scope, installed, task);
+  launcher.policies.add(scope, task, installed);
+  awaitLazyTexts(scope, task, spec, version);
+  atSynth(scope, () => refuseSensitiveValues(scope, version.triggersInput ?? {}));
+  launcher.followed.add(spec, version);
+  launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);
+}
+
+/** The triggers that describe the spec of a task. */
+export function versionTriggers(
+  scope: Construct,
+  task: CompleteTask,
+  spec: TaskSpec,
+): Record<string, string> {
+  const { privateKeyFile } = Launcher.of(task.cluster).ssh;
+  return {
+    ...specTriggers(spec, task.cluster.clusterName),
+    ...fingerprintsTrigger(scope, privateKeyFile, spec, task),
+  };
+}
+
+/** Brings the triggers, limits and rights of a connected task in line with its changed variables and secrets. */
+export function updateTask(
+  scope: Construct,
+  task: CompleteTask,
+  spec: TaskSpec,
+  { installed, version }: Omit<TaskResources, "done">,
+): void {
+  const launcher = Launcher.of(task.cluster);
+  version.triggers = { ...otherTriggers(version), ...versionTriggers(scope, task, spec) };
+  awaitLazyTexts(scope, task, spec, version);
+  launcher.followed.add(spec, version);
+  limitSecrets(scope, installed, task);
+  for (const policy of secretRights(scope, launcher, task)) waitFor(installed, policy);
+}
+
+function otherTriggers({ triggersInput = {} }: NullResource): Record<string, string> {
+  const isOther = (name: string) => !name.startsWith(VALUE_PREFIX) && name !== FINGERPRINTS_TRIGGER;
+  return Object.fromEntries(Object.entries(triggersInput).filter(([name]) => isOther(name)));
+}
+
+/** The resources whose triggers are computed at synth. An override cannot be taken back. */
+const awaiting = new WeakSet<NullResource>();
+
+/** Until its result is known, a `Lazy` counts as a Terraform value, which the plan and the state would show. */
+function awaitLazyTexts(scope: Construct, task: CompleteTask, spec: TaskSpec, version: NullResource): void {
+  if (!hasLazyText(spec) && !awaiting.has(version)) return;
+  awaiting.add(version);
+  const produce = () => ({
+    ...otherTriggers(version),
+    ...versionTriggers(scope, task, withLazyTexts(scope, spec)),
+  });
+  version.addOverride("triggers", Lazy.anyValue({ produce }));
+}
+
+/** Lets the agents that may run a task pull its image from Amazon ECR. */
+function imageRights(launcher: Launcher, { image, agentGroup }: CompleteTask): ITerraformDependable[] {
+  const roleArns = launcher.agentRoleArns(agentGroup);
+  if (!mayBeInEcr(image) || roleArns.length === 0) return [];
+  return childOf(launcher, "ImageRights", (id) => new ImageRights(launcher, id)).add(image, roleArns);
+}
+
+function aliases(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
+  if (task.application === undefined) return [];
+  const create = (id: string) => new Applications(launcher, id, launcher, launcher.files.upload());
+  return [childOf(launcher, "Applications", create).add(scope, task)];
+}
+
+/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. A second call only updates it. */
+function secretRights(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
+  const { masterRoleArn: roleArn } = launcher;
+  const secrets = Object.values(task.secrets).flatMap(({ _stored }) => _stored ?? []);
+  if (roleArn === undefined || secrets.length === 0) return [];
+  const granted = scope.node.tryFindChild("SecretRights") as SecretRights | undefined;
+  granted?.allow(secrets);
+  if (granted !== undefined) return [];
+  const rights = new SecretRights(scope, "SecretRights", roleArn, secrets);
+  followProvider(rights, launcher);
+  return [rights.policy];
+}
+
+/**
+ * Makes a resource that changes a task or its files wait for its `dependsOn`, for the check of the agents, and for all images of the task's
+ * application. The tasks without an application count as one.
+ */
+function prepareFor(
+  { builds, folderImages, agentCheck }: Launcher,
+  { application, image, dependsOn = [] }: Pick<CompleteTask, "application" | "image" | "dependsOn">,
+  resource: NullResource,
+): void {
+  const own = preparationsOf(builds, application);
+  for (const build of folderImages?.resourcesOf(image) ?? []) own.add(build);
+  own.hold(resource);
+  for (const dependency of dependsOn) waitFor(resource, dependency);
+  agentCheck.hold(resource);
+}
+
+/** Creates a task's role, if any, before the task starts, and keeps it until the task has stopped. */
+function useRole(
+  scope: Construct,
+  { teardown }: Launcher,
+  { role, cluster }: CompleteTask,
+  start: NullResource,
+): void {
+  if (role === undefined) return;
+  role._bind(scope, cluster, [start, teardown.services]);
+  // All tasks wait for this one resource, so it cannot wait for rights that depend on another task.
+  dropCircularWaits(teardown.services, /^aws_iam_role/);
+}

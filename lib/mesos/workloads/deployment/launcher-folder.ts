@@ -1,7 +1,0 @@
-import { join } from "node:path";
-import { bundledLibrary } from "../../../machine/programs";
-
-/** The folder that a deploy uploads to each master: the launcher's scripts and its bundle. */
-export function launcherFolder(): string {
-  return join(bundledLibrary(), "mesos/launcher");
-}
