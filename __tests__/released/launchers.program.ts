@@ -1,6 +1,11 @@
 /** Until the next deploy, new commands meet the launcher of `DOCUMENTED_RELEASE`. A colleague's commands of that release meet a new one. */
 import { join } from "node:path";
+import { restore } from "../../cli/commands/restore";
+import type { DeployedCluster, DeployedProject } from "../../client/cluster/deployed-cluster";
 import { Session } from "../../client/cluster/launcher/session";
+import { declaredReplicas, isStopped } from "../../client/cluster/replicas";
+import { chooseBackup, repositoriesOf } from "../../client/cluster/volumes/backups";
+import { startLockSession, switchData } from "../../client/cluster/volumes/volume-data";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "../../development/package/extract-commit";
 import type { RequestName } from "../../machines/protocol/requests";
 import { FORMER_NAMES } from "../../machines/protocol/requests/former-names";
@@ -10,6 +15,21 @@ import { channelTo } from "../launcher/support/in-process";
 import { definitionOf } from "../launcher/support/mesos-state";
 import { TestHost } from "../launcher/support/test-host";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
+import { answerRequests } from "../support/fake-launcher";
+
+jest.mock("../../client/cluster/launcher/sessions");
+jest.mock("../../client/cluster/service-control");
+jest.mock("../../client/cluster/ssh/stream", () => ({
+  Interrupted: class extends Error {},
+  firstLine: async () => '{"isHeld":true}',
+}));
+jest.mock("../../client/cluster/volumes/backup-lines");
+jest.mock("../../client/cluster/volumes/backups");
+jest.mock("../../client/cluster/volumes/missing-folders", () => ({ missingFolders: async () => [] }));
+jest.mock("../../client/cluster/volumes/uploads");
+jest.mock("../../client/cluster/volumes/volume-data");
+jest.mock("../../client/terminal/interrupt");
+jest.mock("../../client/terminal/print");
 
 const TODAY = { Session, HANDLERS, withoutLauncher, channelTo, TestHost };
 type Code = typeof TODAY;
@@ -30,10 +50,12 @@ beforeAll(() => {
   released = Object.assign({}, ...modules) as Code;
 }, 120_000);
 
-/** A master that has the service `web`, and a function that sends it a request. */
+/** A master that has the service `web` with the volume `data`, and a function that sends it a request. */
 function connect(client: Code, launcher: Code) {
   const host = new launcher.TestHost();
-  host.install(definitionOf("web-1-20260101000000"));
+  const volumes = [{ host_path: "/volumes/data/data", container_path: "/data", mode: "RW" }];
+  const container = { ...definitionOf("x").container, volumes } as never;
+  host.install(definitionOf("web-1-20260101000000", {}, { container }));
   const session = new client.Session("master", (_, to) =>
     launcher.channelTo(host, launcher.withoutLauncher(host), to),
   );
@@ -59,6 +81,24 @@ it.each([
 
   await send(removal, { name: "web", owner: OWNER });
   expect(await send("declarations")).toEqual([]);
+});
+
+it("`restore` stops a service on the released launcher while it switches the data", async () => {
+  const cluster = { masters: ["master"], volumes: [{ name: "data" }] } as unknown as DeployedCluster;
+  const send = connect(TODAY, released);
+  answerRequests((request, params) => send(request, params));
+  const seen: boolean[] = [];
+  const look = async () => seen.push(...(await declaredReplicas(cluster)).map(isStopped));
+  const input = { write: () => undefined, end: () => undefined };
+  jest.mocked(repositoriesOf).mockResolvedValue([{}] as never);
+  jest.mocked(chooseBackup).mockResolvedValue({ short_id: "4f2a9c1e" } as never);
+  jest.mocked(startLockSession).mockReturnValue({ input, ended: Promise.resolve() } as never);
+  jest.mocked(switchData).mockImplementation(() => look().then(() => false));
+
+  await restore({ cluster: async () => cluster } as DeployedProject, "data", undefined, { from: "backups" });
+  await look();
+
+  expect(seen).toEqual([true, false]);
 });
 
 it("each released request has its name still, or is a former name", () => {

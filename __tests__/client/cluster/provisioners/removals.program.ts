@@ -42,7 +42,7 @@ const refuses = (host: string, why: string) =>
 function serve(cases = ""): void {
   sandbox.write(
     "my launcher/bin/api",
-    `#!/usr/bin/env bash\n${apiScript(`${cases}\nrelease-service*) echo '{}' ;;`)}`,
+    `#!/usr/bin/env bash\n${apiScript(`${cases}\nremove-task*) echo '{}' ;;`)}`,
     0o755,
   );
 }
