@@ -37,6 +37,7 @@ const MODULES = {
     chooseHostCluster: () => ({ home: "home", users: [] }),
     declaredCluster: () => cluster,
   },
+  "cli/commands/recover/environments": { environmentAdvice: none },
   "cli/commands/recover/losses": {
     requireUsable: nothing,
     lossesOf: ({ volumes }, _state, _answers, contents) => ({
@@ -49,6 +50,7 @@ const MODULES = {
   "cli/commands/recover/resources": {
     withBlocks: none,
     lostResources: none,
+    mountersOf: none,
     setUpTargets: none,
     exceedsRecovery: nothing,
     isDisposable: nothing,
