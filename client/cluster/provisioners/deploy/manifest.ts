@@ -14,7 +14,7 @@ import {
 import type { DeployStepInputs, OfRecord } from "../../../../lib/contracts/deploy-provisioners";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { asWord } from "../../../../lib/contracts/manifest-format";
-import type { Owner } from "../../../../machines/protocol/requests/deploys";
+import type { Owner } from "../../../../lib/contracts/owner";
 import {
   type AskAll,
   type DataRecords,
