@@ -148,7 +148,7 @@ describe("the logins of a command, with a real sshd", () => {
     const output = await command(
       `process.on("SIGINT", () => {});
       ${first};
-      const lock = ssh.startDetachedScript(cluster, "a", "${home}/lock");
+      const lock = ssh.detachedStreamOn(cluster, "a", ssh.scriptLine("${home}/lock", []));
       console.log(await ssh.firstLine(lock));
       process.kill(0, "SIGINT");
       await require("timers/promises").setTimeout(500);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { onHost } from "../../client/cluster/ssh/run";
-import { feed, startScript, streamOn } from "../../client/cluster/ssh/stream";
+import { feed, startScript, detachedStreamOn } from "../../client/cluster/ssh/stream";
 import { progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 
@@ -74,7 +74,7 @@ const LOCK = `sudo flock --wait 10 /run/cdktf-mesos-migration-deploy.lock bash -
  */
 export async function lockCluster(cluster: DeployedCluster): Promise<() => void> {
   const master = cluster.masters[0] ?? "";
-  const { input, output, ended, kill } = streamOn(cluster, master, LOCK);
+  const { input, output, ended, kill } = detachedStreamOn(cluster, master, LOCK);
   const { done } = await output[Symbol.asyncIterator]()
     .next()
     .catch(() => ({ done: true }));

@@ -76,17 +76,13 @@ export function startScript(cluster: DeployedCluster, host: string, file: string
   return streamWith(openedLogin(cluster, host), host, scriptLine(file, args));
 }
 
-/** The same for a script that must survive Ctrl-C. It must end when its input does. */
-export function startDetachedScript(
-  cluster: DeployedCluster,
-  host: string,
-  file: string,
-  ...args: string[]
-): Stream {
-  return streamWith(openedLogin(cluster, host), host, scriptLine(file, args), true);
+/** Starts a command that must survive Ctrl-C, such as one that has a lock. It must end when its input does. */
+export function detachedStreamOn(cluster: DeployedCluster, host: string, command: string): Stream {
+  return streamWith(openedLogin(cluster, host), host, command, true);
 }
 
-function scriptLine(file: string, args: readonly string[]): string {
+/** The command that runs a local script as root. */
+export function scriptLine(file: string, args: readonly string[]): string {
   const script = `eval "$(echo ${readFileSync(file).toString("base64")} | base64 -d)"`;
   return ["sudo", "bash", "-c", script, basename(file), ...args].map(shellWord).join(" ");
 }

@@ -5,10 +5,11 @@ import { print, warn } from "../../terminal/print";
 import { commandAdvice } from "../command-advice";
 import type { DeployedCluster } from "../deployed-cluster";
 import {
+  detachedStreamOn,
   feed,
   outputOf,
   type ProgramError,
-  startDetachedScript,
+  scriptLine,
   startScript,
   type Stream,
 } from "../ssh/stream";
@@ -36,7 +37,7 @@ export async function volumeData(cluster: DeployedCluster, host: string, ...args
 
 /** Starts the session that takes the lock of a volume. */
 export function startLockSession(cluster: DeployedCluster, { host, folder, operation }: HeldVolume): Stream {
-  return startDetachedScript(cluster, host, SCRIPT, "keep-turn", folder, operation);
+  return detachedStreamOn(cluster, host, scriptLine(SCRIPT, ["keep-turn", folder, operation]));
 }
 
 /** Runs a step of the script that needs the lock of a volume, and returns its output. */
