@@ -165,7 +165,7 @@ function passesRules(scope: Construct, service: ComposeService, properties: Prop
   return passed.every(Boolean);
 }
 
-/** @param checked the property that the step checks, if it is only one */
+/** @param checked the property that the action checks, if it is only one */
 function attempt<Result>(service: ComposeService, step: () => Result, checked = ""): Result | undefined {
   try {
     return step();

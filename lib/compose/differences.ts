@@ -1,6 +1,6 @@
 /** The deliberate differences from Docker Compose. The manual, the command `compose` and the comparison with Docker all use this table. */
 
-/** A behaviour of Docker Compose that we do not copy. Its texts are Markdown without links, because terminals show them too. */
+/** A behaviour of Docker Compose that we do not match. Its texts are Markdown without links, because terminals show them too. */
 export interface Difference {
   /** Our behaviour. */
   readonly here: string;

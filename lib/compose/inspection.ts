@@ -56,7 +56,7 @@ export interface InspectedService {
   readonly memoryLimitMiB: number;
   /** Whether the file gives its memory, or the need of its image is known. */
   readonly isMemoryKnown: boolean;
-  /** Whether an update may need room for one more replica. */
+  /** Whether an update may need capacity for one more replica. */
   readonly startsFirst: boolean;
   /** Those that the file publishes. */
   readonly ports: readonly { readonly port: number; readonly protocol: string }[];

@@ -13,7 +13,7 @@ export interface ContainerSpec {
   readonly stopSignal?: string;
   /**
    * A check that the agent runs with the task's rights: the command in the `definition`, or the `HEALTHCHECK` of the `image`. With `watch`,
-   * it runs that of the image, if there is one, only to judge updates.
+   * it runs that of the image, if there is one, only to evaluate updates.
    */
   readonly healthCheck?: "definition" | "image" | "watch";
   readonly mayComplete?: true;
@@ -99,7 +99,7 @@ export function tmpfsOptions({ mode, sizeMiB, uid, gid, flags = [] }: TmpfsMount
   return [...options.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)), ...flags];
 }
 
-/** A volume that the steps before it may have hidden, and that the agent mounts again. */
+/** A volume that the mounts before it may have hidden, and that the agent mounts again. */
 export interface HiddenVolume {
   readonly kind: "volume";
   readonly path: string;

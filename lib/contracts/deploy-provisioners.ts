@@ -1,11 +1,11 @@
-/** The inputs of the steps that talk to launchers. */
+/** The inputs of the provisioners that talk to launchers. */
 import type { ApplicationDeploy, ServiceOptions } from "./deploy-options";
 import type { Owner } from "./owner";
 import type { Sources } from "./release-format";
 import type { TaskElsewhere } from "./resource-metadata";
 import type { DeclaredAccess, StepAccess } from "./provisioner-access";
 
-/** By the names of the steps. */
+/** By the names of the provisioners. */
 export interface DeployStepInputs {
   /** Refuses an older commit, and a deploy after which a task would lack its data. It checks what its input has. */
   "check-manifest": Partial<OnMasters & OfRelease & OfRecord> & {
@@ -22,9 +22,9 @@ export interface DeployStepInputs {
   /** Fails if no agent has the present format. */
   "check-agents": OnMasters;
   "declare-aliases": OnMasters & { readonly aliases: Readonly<Record<string, string[]>> };
-  /** The last step of a deploy. It also stops the services that have been renamed. */
+  /** The last provisioner of a deploy. It also stops the services that have been renamed. */
   "drop-former-links": OnMasters & { readonly owner: Owner };
-  /** Sends the secrets that only Terraform knows, for the step that follows. Terraform hides the output of a step that gets them. */
+  /** Sends the secrets that only Terraform knows, for the next provisioner. Terraform hides the output of one that gets them. */
   "stage-secrets": OnMasters & StagedSecrets & { readonly name: string; readonly owner: Owner };
   /** Installs a service on all masters, and waits until it runs. */
   "install-service": TaskInstallation &
@@ -51,7 +51,7 @@ export interface DeployStepInputs {
   "uninstall-launcher": OnMasters & { readonly owner: Owner; readonly declared: readonly string[] };
   /** Moves the tasks of an agent that is about to be removed. It never fails. */
   "drain-agent": OnMasters & { readonly address: string };
-  /** Waits until the task of a removed volume has ended, and keeps or deletes the data. */
+  /** Waits until the task of a removed volume has ended, and retains or deletes the data. */
   "remove-volume": VolumeRemoval;
 }
 
@@ -62,13 +62,13 @@ export interface OnMasters {
   readonly root: string;
 }
 
-/** The inputs by which a step signs its changes. */
+/** The inputs by which a provisioner attributes its changes to a release. */
 export interface OfRelease {
   readonly stack: string;
   readonly sources: Sources;
 }
 
-/** The record of a stack's data. That of a large stack would not fit into the environment of a step. */
+/** The record of a stack's data. That of a large stack would not fit into the environment of a provisioner. */
 export interface OfRecord {
   /** The name of its resource, and the hash of its declared text. */
   readonly record: { readonly name: string; readonly hash: string };
@@ -86,7 +86,7 @@ export interface TaskInstallation extends OnMasters, OfRelease {
   readonly secretFiles: readonly (readonly [name: string, path: string])[];
   /** The archive with its `files`. */
   readonly archiveFile?: string;
-  /** Whether `stage-secrets` has come before. */
+  /** Whether `stage-secrets` has sent secrets before. */
   readonly hasHeldSecrets?: boolean;
   /** For `deploy --no-start`. */
   readonly staysStopped?: boolean;
@@ -98,7 +98,7 @@ export interface JobInstallation extends TaskInstallation {
   readonly generation: string;
 }
 
-/** The inputs of a step that can fail an update. */
+/** The inputs of a provisioner that can fail an update. */
 export interface Update {
   readonly application?: ApplicationStep;
   /** The uploads that the task mounts. A failure undoes them, and the next deploy repeats them. */
@@ -114,11 +114,11 @@ export interface MountedUploads {
   readonly run: string;
 }
 
-/** The place of a step in the update of its application. */
+/** The part of one task in the update of its application. */
 export interface ApplicationStep extends ApplicationDeploy {
-  /** The services after which the step starts. */
+  /** The services after which the task starts. */
   readonly awaited: readonly string[];
-  /** Those whose start is enough for it. It may include the step's own. */
+  /** Those whose start is enough for it. It may include the task itself. */
   readonly started: readonly string[];
 }
 
@@ -131,7 +131,7 @@ export interface VolumeRemoval {
   readonly folder: string;
   /** `keep`, `delete`, or `discard` for a disk of which AWS makes no snapshot, as it was last deployed. */
   readonly fate: string;
-  /** The volumes that the program keeps now. */
+  /** The volumes that the program retains now. */
   readonly kept: readonly string[];
   /** The volumes that other stacks of the program declare on the cluster, unless they ask to start empty. */
   readonly successors?: readonly {

@@ -37,7 +37,7 @@ export function secretFile(index: number): string {
   return `${BUILD_SECRETS}/${index}`;
 }
 
-/** The variable in which `deploy --from` passes `PromotedImages` to the steps, as JSON. */
+/** The variable in which `deploy --from` passes `PromotedImages` to the provisioners, as JSON. */
 export const PROMOTED_VARIABLE = "CDKTF_MESOS_PROMOTED_IMAGES";
 
 /** The images that must not be built, by their tags. `folder` has one in the form of `docker save`, unless the masters have it. */

@@ -42,5 +42,5 @@ export type Found =
       readonly isOldestFormat?: true;
     };
 
-/** The answer for the URL of a manifest. */
+/** The response for the URL of a manifest. */
 export type TagAnswer = Found & { readonly url: string };

@@ -1,4 +1,4 @@
-/** The machines to which a step logs in. Every text may come from Terraform, so an empty one counts as absent. */
+/** The machines to which a provisioner logs in. Every text may come from Terraform, so an empty one counts as absent. */
 
 /** A machine. Its user, port and key are absent if they are the cluster's. */
 export interface MachineAccess {
@@ -30,7 +30,7 @@ export interface DeclaredAccess {
   readonly gone?: readonly string[];
 }
 
-/** The logins in the input of a resource that runs a step when it is destroyed. States of all formats have these. */
+/** The logins in the input of a resource with a destroy-time provisioner. States of all formats have these. */
 export interface StoredLogins {
   /** For `storedMachines`. */
   readonly hosts: string;
@@ -54,7 +54,7 @@ export interface StoredAccess {
   readonly gone?: DeclaredAccess["gone"];
 }
 
-/** The logins of a step during a deploy, or at a destroy. */
+/** The logins of a provisioner during a deploy, or at a destroy. */
 export type StepAccess = DeclaredAccess | StoredAccess;
 
 /** Reads a list in a state. It has ADDRESS/RECORD or ADDRESS/RECORD/NAME/USER/PORT/KEY for each machine, with blanks in between. */

@@ -1,13 +1,13 @@
-/** How the input of a step travels in the environment of its `local-exec` provisioner. */
+/** How the input of a provisioner travels in the environment of its `local-exec`. */
 import type { MachineAccess } from "./provisioner-access";
 import type { StepInputs, StepName } from "./provisioner-inputs";
 
-/** A step with its input. */
+/** The name and the input of a provisioner. */
 export type Step = {
   [Name in StepName]: { readonly name: Name; readonly input: StepInputs[Name] };
 }[StepName];
 
-/** Prefix of all variables of a step. They may have secrets. */
+/** Prefix of all variables of a provisioner. They may have secrets. */
 export const STEP_VARIABLE = "CDKTF_MESOS_STEP";
 
 /** Linux allows 128 KiB in a variable, so a longer JSON text continues in further ones. */
@@ -22,7 +22,7 @@ export interface JsonTemplate {
 }
 
 /**
- * The environment for a step: one variable with JSON, and one for each text that Terraform evaluates, because its result may need escapes.
+ * A provisioner's environment: one variable with JSON, and one for each text that Terraform evaluates, as its result may need escapes.
  */
 export function stepEnvironment(step: { name: StepName; input: unknown }): Record<string, string> {
   const templates = new Map<string, string>();
@@ -36,7 +36,7 @@ export function stepEnvironment(step: { name: StepName; input: unknown }): Recor
 }
 
 /**
- * The step in an environment, if there is one.
+ * The provisioner in an environment, if there is one.
  *
  * @param source `template` for a provisioner in `cdk.tf.json`: its texts are not evaluated, and it may have a `JsonTemplate`
  */
@@ -54,7 +54,7 @@ export function stepIn(
   }) as Step;
 }
 
-/** The machines that the program names for a step. */
+/** The machines that the program names for a provisioner. */
 export function machinesIn({ input }: Step): readonly MachineAccess[] {
   return "access" in input && input.access && "machines" in input.access ? input.access.machines : [];
 }

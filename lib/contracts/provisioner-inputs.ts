@@ -1,4 +1,4 @@
-/** The steps that provisioners run where Terraform runs, with their inputs. `client/cluster/provisioners` has their code. */
+/** The provisioners that run on the user's computer, with their inputs. `client/cluster/provisioners` has their code. */
 import type { ArtifactRoutes } from "./artifact-route";
 import type { DeployStepInputs, MountedUploads } from "./deploy-provisioners";
 import type { EcrRepository, ImageBuild } from "./image-build";
@@ -22,11 +22,11 @@ interface OnMachine {
   readonly root: string;
 }
 
-/** The inputs of the steps, by their names. */
+/** The inputs of the provisioners, by their names. */
 export interface StepInputs extends DeployStepInputs {
   /** `others` are the keys that only some hosts or the bastion have. */
   "check-private-key": { readonly file: string; readonly others?: readonly string[] };
-  /** Only the first deploy of a cluster creates the resource with this step. Commands know that deploy by it. */
+  /** Only the first deploy of a cluster creates the resource with this provisioner. Commands know that deploy by it. */
   "check-downloads": {
     /** Construct path of the cluster. */
     readonly path: string;
@@ -45,7 +45,7 @@ export interface StepInputs extends DeployStepInputs {
   "compare-passwords": OnMasters & { readonly passwords: Passwords };
   /** `secret` has the id of the cluster's record, a blank, and the secret in base64. */
   "keep-secret": OnMasters & { readonly passwords: Passwords; readonly secret: string };
-  /** Only other steps start it. */
+  /** Only other provisioners start it. */
   "mark-copy": { readonly access: DeclaredAccess };
   /** Writes the artifact lock to `file`, from what the machine has installed or can download. */
   "lock-artifacts": {
@@ -77,7 +77,7 @@ export interface StepInputs extends DeployStepInputs {
     readonly isGuest?: boolean;
   };
   "upload-files": MountedUploads & { readonly verb: "upload" | "settle" };
-  /** Without a repository, the masters keep the image. `task` is the construct path of the first task that uses it. */
+  /** Without a repository, the masters store the image. `task` is the construct path of the first task that uses it. */
   "deploy-image": OnMachine & {
     readonly task: string;
     readonly build: ImageBuild;
@@ -101,5 +101,5 @@ export interface StepInputs extends DeployStepInputs {
   };
 }
 
-/** The name of a step. */
+/** The name of a provisioner. */
 export type StepName = keyof StepInputs;

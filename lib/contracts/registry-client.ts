@@ -16,7 +16,7 @@ export interface Request {
   readonly isBinary?: boolean;
 }
 
-/** The last answer to a request. */
+/** The last response to a request. */
 export interface Answer {
   readonly status: number;
   /** Its headers `WWW-Authenticate`. */
@@ -28,7 +28,7 @@ export interface Answer {
   readonly digest?: string;
   /** The URL that gave it, which differs from that of the request after a redirect. */
   readonly url?: string;
-  /** The reason why there is no answer, as a clause. */
+  /** The reason why there is no response, as a clause. */
   readonly problem?: string;
   /** Whether that problem holds for all requests to the registry, and may take their whole time. */
   readonly isSilent?: boolean;
@@ -68,9 +68,9 @@ export function hostOf(url: string): string {
 export class RegistryClient {
   /** The header that each origin gets. A registry may redirect to another one, and neither gets the other's. */
   public readonly authorizations = new Map<string, string>();
-  /** The URL at which it last asked for a file: that of the request, or one at another registry that wanted a login. */
+  /** The URL at which it last requested a file: that of the request, or one at another registry that wanted a login. */
   public location = "";
-  /** Whether it has asked the registry with a login, or with a token for one. */
+  /** Whether it has queried the registry with a login, or with a token for one. */
   public hasLoggedIn = false;
 
   constructor(

@@ -12,7 +12,7 @@ export const [MOST_ANCESTORS, ANCESTOR_DIGITS] = [500, 12];
 /** Begins the names of the `HandOver` records that have a history. No task has a dot in its name. */
 export const HISTORY_PREFIX = "releases.";
 
-/** The folders whose commits a deploy records. Git is read when a step runs, so that a new commit changes no stack. */
+/** The folders whose commits a deploy records. Provisioners read Git, so that a new commit changes no stack. */
 export interface Sources {
   /** Relative to the stack's folder. */
   readonly project: string;

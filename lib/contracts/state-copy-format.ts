@@ -1,9 +1,9 @@
 import type { MachineAccess } from "./provisioner-access";
 
-/** Name of the file with `StateCopySettings` in the folder of a stack whose state the masters keep. */
+/** Name of the file with `StateCopySettings` in the folder of a stack whose state the masters store. */
 export const STATE_COPY_FILE = "state-copy.json";
 
-/** Lets the steps of a plain apply find the state and its copy. */
+/** Lets the provisioners of a plain apply find the state and its copy. */
 export interface StateCopySettings {
   readonly stack: string;
   /** The default workspace's state, and the folder with the others, as the backend names them: absolute, or from the stack's folder. */
@@ -11,9 +11,9 @@ export interface StateCopySettings {
   readonly workspaces: string;
   /** Names of the clusters that the stack uses. */
   readonly clusters: readonly string[];
-  /** If the synth does not know them, each step asks the machines to which it is about to log in. */
+  /** If the synth does not know them, each provisioner queries the machines to which it is about to log in. */
   readonly masters?: readonly MachineAccess[];
-  /** If so, the steps mark the masters only once a command has uploaded a copy from this folder. */
+  /** If so, the provisioners mark the masters only once a command has uploaded a copy from this folder. */
   readonly isOnAws?: boolean;
 }
 

@@ -138,7 +138,7 @@ export type CheckSpec = CheckQuestion & {
 };
 
 /**
- * The most restarts after failures. With `if-served`, the task may be a one-time step or a server, so it restarts after a failure only if
+ * The most restarts after failures. With `if-served`, the task may be a one-off task or a server, so it restarts after a failure only if
  * the service has run for a while before.
  */
 export type RestartLimit = number | "unlimited" | "if-served";

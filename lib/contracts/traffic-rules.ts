@@ -14,7 +14,7 @@ export const MAINTENANCE_PAGE = "<h1>Down for maintenance</h1>";
 /** Seconds after which visitors should ask again during maintenance. */
 export const MAINTENANCE_RETRY_SEC = 60;
 
-/** The most rules that hold at once, and the most networks that may pass one maintenance. */
+/** The most rules in force at once, and the most networks that may pass one maintenance. */
 export const [MOST_RULES, MOST_ALLOWED] = [1000, 100];
 
 /**
@@ -51,7 +51,7 @@ export function keyOf({ kind, target, environment = "" }: Omit<TrafficRule, "tim
   return `${kind}:${environment}:${target}`;
 }
 
-/** Whether a rule holds at a time. */
+/** Whether a rule is in force at a time. */
 export function holds({ isEnded, until = Infinity }: TrafficRule, now: number): boolean {
   return !isEnded && now < until;
 }
@@ -110,14 +110,14 @@ export function servicesOf({ target, successors = [] }: TrafficRule): string[] {
   return [target, ...successors];
 }
 
-/** The parts of a router's verdict that a rule adds for the clients that it refuses. */
+/** The parts of a router's decision that a rule adds for the clients that it refuses. */
 export function marksFrom(rule: TrafficRule): string[] {
   if (rule.kind === "block") return [blockMark(rule.environment)];
   return [...servicesOf(rule).map(serviceMark), ...(rule.entrances ?? []).map(entranceMark)];
 }
 
 /**
- * The parts of a verdict that concern a route or a published port. The name of its environment is the first word of its service, or the
+ * The parts of a decision that concern a route or a published port. The name of its environment is the first word of its service, or the
  * first two.
  *
  * @param entrance its `routeKey` or `portKey`; blocks do not depend on it
@@ -138,7 +138,7 @@ function serviceMark(service: string): string {
   return `/maintenance:${service}/`;
 }
 
-/** A hash, because a path has slashes, and each network's verdict repeats it. */
+/** A hash, because a path has slashes, and each network's decision repeats it. */
 function entranceMark(entrance: string): string {
   return `/at:${sha256(entrance).slice(0, 12)}/`;
 }

@@ -6,7 +6,7 @@ import { localStep } from "../ssh/provisioner";
 import { type LauncherAccess, onMasters } from "./launcher-access";
 import { waitFor } from "./preparations";
 
-/** The part of a `Launcher` that the check needs. */
+/** The part of a `TaskRegistry` that the check needs. */
 interface CheckingLauncher extends Construct, LauncherAccess {
   readonly isPlainMesos: boolean;
   /** The resources that exist once the agents have joined and the masters have the launcher. */
@@ -22,7 +22,7 @@ export class AgentCheck {
 
   constructor(private readonly launcher: CheckingLauncher) {}
 
-  /** Holds a resource back until the check has passed. */
+  /** Makes a resource wait until the check has passed. */
   public hold(resource: TerraformResource): void {
     const { launcher } = this;
     if (launcher.isPlainMesos) return;
@@ -34,7 +34,7 @@ export class AgentCheck {
     waitFor(resource, this.check);
   }
 
-  /** Holds the check back until a resource exists, and with it all that the check holds. Call it after `hold`. */
+  /** Makes the check, and so its dependents, wait until a resource exists. Call it after `addDependent`. */
   public follow(earlier: ITerraformDependable): void {
     if (this.check !== undefined) waitFor(this.check, earlier);
   }

@@ -18,8 +18,8 @@ const ID = "Whole update";
 
 /**
  * Updates the services and jobs in its scope as a whole: if one fails, the others roll back. Their resources have succeeded by then, so
- * Terraform would not run them again. The masters therefore keep what they have undone, and repeat it at the first step of the next
- * deploy. There always is such a step, because a deploy that fails does not create this construct's resource.
+ * Terraform would not run them again. So the masters record what they have undone, and repeat it at the first provisioner of the next
+ * deploy. There always is one, because a deploy that fails does not create this construct's resource.
  */
 export class ApplicationUpdate extends Construct {
   /** The one that a task or a job belongs to, if any. */
@@ -50,7 +50,7 @@ export class ApplicationUpdate extends Construct {
     private readonly afterStart: ReadonlyMap<string, readonly string[]>,
   ) {
     super(scope, ID);
-    // Every step has them all, so they are in the configuration only once.
+    // Every provisioner has them all, so they are in the configuration only once.
     const versions = new TerraformLocal(this, "Versions", Lazy.anyValue({ produce: () => this.versions() }));
     this.deploy = { name, deploy: DEPLOY_ID, versions: Token.asStringMap(versions.expression) };
   }
@@ -92,7 +92,7 @@ export class ApplicationUpdate extends Construct {
     this.launcher.policies.keepLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
   }
 
-  /** Whether its resource may end once it has started. Only the steps of this application can wait for its health by themselves. */
+  /** Whether its resource may end once it has started. Only this application's provisioners can wait for its health themselves. */
   private defersHealth({ taskName, healthCheck }: TaskSettings): boolean {
     if (healthCheck === undefined) return false;
     const others = this.launcher.tasks.waitingFor(taskName).map((name) => this.afterStart.get(name));

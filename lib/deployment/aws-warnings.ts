@@ -7,7 +7,7 @@ import { elementOf, soleReference } from "../private/references";
 import { type StoredSecret } from "../task/properties/stored-secret";
 import { warnAtSynth } from "../private/synth-output";
 
-/** The members of a cluster's launcher that the warnings need. */
+/** The members of a `TaskRegistry` that the warnings need. */
 interface Launcher extends IConstruct {
   readonly masterRoleArn?: string;
   readonly inOtherStacks: readonly Launcher[];

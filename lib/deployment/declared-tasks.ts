@@ -89,7 +89,7 @@ export class DeclaredTasks {
     return [
       ...linkProblems(linked),
       ...capacityProblems(this.cluster.node.path, this.agents, this.demands()),
-      // A job waits for room, so it only has to fit on an empty agent.
+      // A job waits for capacity, so it only has to fit on an empty agent.
       ...this.demands(this.jobs).flatMap((job) => tooLarge(this.agents, job)),
     ];
   }

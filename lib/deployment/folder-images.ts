@@ -32,7 +32,7 @@ export interface DeployedImage {
   readonly tasks: string[];
 }
 
-/** The part of a `Launcher` that images need. */
+/** The part of a `TaskRegistry` that images need. */
 interface ImageLauncher extends Construct, LauncherAccess {
   readonly clusterName: string;
   readonly isPlainMesos: boolean;

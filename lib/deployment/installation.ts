@@ -32,9 +32,9 @@ export interface Uploads {
 /**
  * The provisioners that install a task on every launcher. If one cannot be reached, nothing changes.
  *
- * Terraform hides the output of a step that gets an ephemeral value, so a step of its own sends the secrets that only Terraform knows.
+ * Terraform hides the output of a provisioner that gets an ephemeral value, so a separate one sends the secrets that only Terraform knows.
  *
- * @param step makes the last provisioner
+ * @param install makes the last provisioner
  */
 export function installOnLaunchers(
   scope: Construct,
@@ -59,7 +59,7 @@ export function installOnLaunchers(
 }
 
 /**
- * Cuts a text at its Terraform values. A sensitive one would hide the output of the step, which never prints it. With `Fn` around them,
+ * Cuts a text at its Terraform values. A sensitive one would hide the provisioner's output, which never has it. With `Fn` around them,
  * cdktf would warn of each value that has text around it.
  */
 function partsOf(text: string): string[] {

@@ -4,7 +4,7 @@ import type { MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import { stepAccess } from "../ssh/provisioner";
 
-/** The part of a `Launcher` that a resource needs to run a step on the masters. */
+/** The part of a `TaskRegistry` that a resource needs to run a provisioner on the masters. */
 export interface LauncherAccess {
   readonly ssh: ResolvedSshAccess;
   readonly hosts: MesosHost[];
@@ -22,7 +22,7 @@ export function launcherTriggers({ hosts, repair }: LauncherAccess): Record<stri
   };
 }
 
-/** The input with which a step reaches the launchers during a deploy. */
+/** The input with which a provisioner reaches the launchers during a deploy. */
 export function onMasters({ ssh, hosts, root }: LauncherAccess): OnMasters {
   return { access: stepAccess(ssh, hosts), root };
 }

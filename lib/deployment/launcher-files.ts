@@ -70,7 +70,7 @@ export class LauncherFiles {
     return this.resources;
   }
 
-  /** The steps that upload a folder with the launcher to a master, and install it. */
+  /** The provisioners that upload a folder with the launcher to a master, and install it. */
   private installation(folder: string): NodeStep[] {
     const { launcher, props } = this;
     const upload = `${UPLOADS}/launcher`;
@@ -95,7 +95,7 @@ export class LauncherFiles {
       {
         type: "remote-exec",
         inline: [
-          // Terraform goes on if the master has lost power since the last step, and an empty program would succeed.
+          // Terraform goes on if the master has lost power since the last provisioner, and an empty program would succeed.
           `for file in bin/install-launcher launcher.js etc/amendments; do test -s ${upload}/$file || ` +
             "{ echo 'the upload is damaged; deploy again' >&2; exit 1; }; done",
           `sudo bash ${upload}/bin/install-launcher ${args}`,

@@ -55,7 +55,7 @@ export interface LauncherOptions {
   readonly dependsOn?: ITerraformDependable[];
 }
 
-/** Properties for `Launcher`. */
+/** Properties for `TaskRegistry`. */
 export interface LauncherProps extends SharedCluster {
   readonly ssh: ResolvedSshAccess;
   readonly options: LauncherOptions;

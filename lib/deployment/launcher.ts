@@ -36,9 +36,9 @@ import { followRenamedProject } from "../private/recorded-backend";
 import { atSynth } from "../private/synth-output";
 import { originsOf, UrlsOutput } from "./urls";
 
-/** The process on each master that starts tasks with `mesos-execute`, and the parts that know the tasks of a stack. `task-registration.ts` adds a task to them. */
+/** The tasks of one stack on one cluster, and the installation of the launcher that runs them. `task-registration.ts` adds a task. */
 export class Launcher extends Construct implements ClusterLauncher {
-  /** The launcher of a cluster. `IMesosCluster` cannot name this class, whose tasks refer to their cluster. */
+  /** The registry of a cluster. `IMesosCluster` cannot name this class, whose tasks refer to their cluster. */
   public static of(cluster: IMesosCluster): Launcher {
     return cluster._launcher as Launcher;
   }
@@ -173,7 +173,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.teardown.owner;
   }
 
-  /** The launchers through which other stacks of the program use the same cluster: it has the same name and masters there. */
+  /** The registries through which other stacks of the program use the same cluster: it has the same name and masters there. */
   public get inOtherStacks(): Launcher[] {
     const place = ({ clusterName, hosts, ssh }: Launcher) =>
       JSON.stringify([clusterName, hosts.map(({ host }) => host), ssh.bastionHost]);
@@ -243,7 +243,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   }
 }
 
-/** The launchers in a construct, such as a stack or the program. */
+/** The task registries in a construct, such as a stack or the program. */
 export function launchersIn({ node }: Construct): Launcher[] {
   return node.findAll().filter((one) => one instanceof Launcher);
 }

@@ -5,19 +5,19 @@ export class Preparations {
   private readonly steps = new Set<ITerraformDependable>();
   private readonly held = new Set<TerraformResource>();
 
-  /** The steps so far. */
+  /** The prerequisites so far. */
   public get all(): ITerraformDependable[] {
     return [...this.steps];
   }
 
-  /** Adds a step that must succeed first. */
+  /** Adds a resource that must succeed first. */
   public add(step: ITerraformDependable): void {
     if (this.steps.has(step)) return;
     this.steps.add(step);
     for (const resource of this.held) waitFor(resource, step);
   }
 
-  /** Adds a resource that waits for all steps. */
+  /** Adds a resource that waits for all prerequisites. */
   public hold(resource: TerraformResource): void {
     if (this.held.has(resource)) return;
     this.held.add(resource);
@@ -27,7 +27,7 @@ export class Preparations {
 
 /** Makes each task depend on the tasks it starts after, in whatever order they are declared. */
 export class StartOrder {
-  /** Holds a resource back until all tasks are done. */
+  /** Makes a resource wait until all tasks are done. */
   public readonly all = new Preparations();
   private readonly byName = new Map<string, Preparations>();
 

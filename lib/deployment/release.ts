@@ -16,7 +16,7 @@ import type { LauncherAccess } from "./launcher-access";
 const gates = new WeakSet<TerraformElement>();
 
 /**
- * Knows the folders of a stack's tasks, whose commits the steps record. With the first task it creates the resource `Release`, which
+ * Knows the folders of a stack's tasks, whose commits the provisioners record. With the first task it creates the resource `Release`, which
  * depends on the whole stack and is replaced with any change. So its destroy comes first and runs the guards, and its
  * creation comes last and records the deploy. No commit is part of the stack.
  */
@@ -39,7 +39,7 @@ export class Release {
     this.resource ??= this.createResource();
   }
 
-  /** The part of a step's input by which it signs the changes of one task, or by default of all. */
+  /** The input that attributes the changes of one task, or by default of all, to the release. */
   public inputFor(taskName?: string): OfRelease {
     const { launcher } = this;
     // eslint-disable-next-line no-restricted-properties -- a test synthesizes into a temporary folder, and its snapshot must not show that

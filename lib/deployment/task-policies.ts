@@ -35,7 +35,7 @@ export class TaskPolicies {
   private readonly origins = new Map<string, Origin>();
   private readonly offline = new Set<string>();
   private readonly internalLinks = new Map<string, readonly TaskLink[]>();
-  /** The resources for which the last step waits, once there is one. */
+  /** The resources for which the cleanup of links waits, once there is one. */
   private readonly installs = new Preparations();
   private lastStep?: NullResource;
 

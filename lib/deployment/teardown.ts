@@ -37,7 +37,7 @@ export interface TeardownProps extends ClusterBasics {
   readonly reach: ITerraformDependable[];
   /** Agents whose tasks are moved before the agent is removed. */
   readonly agents: readonly AgentMember[];
-  /** Whether a step follows all tasks, which can stop a renamed service. */
+  /** Whether the cleanup of links follows all tasks. It can stop a renamed service. */
   readonly hasLastStep: () => boolean;
   /** The input by which a removal is signed. */
   readonly release: () => OfRelease;

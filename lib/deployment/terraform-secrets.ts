@@ -25,7 +25,7 @@ const MOST_ROUTE_BYTES = 96_000;
 /** Enough for `FILE_LIMITS.compressedBytes` in base64, with the names of the files. Nothing compresses a secret. */
 const FILE_STEPS = 4;
 
-/** The inputs of the steps that send them. The synth does not know the size of files, so the last steps may get nothing. */
+/** The inputs of the provisioners that send them. The synth does not know the size of files, so the last ones may get nothing. */
 export function sentSecrets(scope: Construct, all: Secrets): StagedSecrets[] {
   const { files, others } = inBase64(scope, all);
   const secrets = Object.fromEntries(

@@ -1,4 +1,4 @@
-/** Judges the table of exposure. It has the ways to tasks on AWS and on own hosts alike. */
+/** Checks the table of exposure. It has the ways to tasks on AWS and on own hosts alike. */
 import { TerraformStack } from "cdktf";
 import { visitorsOf, type Way, withIngress } from "../contracts/exposure";
 import { isEveryone } from "../contracts/exposure-text";

@@ -109,7 +109,7 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
       SETTINGS: JSON.stringify({ cluster: cluster.clusterName, charts }),
       METRICS_PORT: `${METRICS_PORT}`,
       KEEP_TIME: "31d",
-      // While it merges its files, it needs room for both the old and the new ones.
+      // While it merges its files, it needs disk space for both the old and the new ones.
       KEEP_SIZE: `${historyGiB * 768}MB`,
     },
     memoryMiB,

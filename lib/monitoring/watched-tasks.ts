@@ -7,7 +7,7 @@ export interface WatchedTask extends MonitoredTask {
   readonly copies: number;
   /** Whether its replicas stay ended once they exit with 0. */
   readonly mayComplete?: boolean;
-  /** Watched tasks to which it has a link, except those that need it in turn. */
+  /** Watched tasks to which it has a link, except those that also need it. */
   readonly needs: readonly string[];
   /** Watched tasks that need it, directly or through others. */
   readonly affects: readonly string[];

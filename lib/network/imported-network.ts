@@ -22,7 +22,7 @@ export interface NetworkAttributes {
    */
   readonly secondaryCidrs?: string[];
   /**
-   * CIDR range inside the VPC that no subnet uses, with room for a /28 in each zone. It must be a literal.
+   * CIDR range inside the VPC that no subnet uses, with space for a /28 in each zone. It must be a literal.
    *
    * Subnets for machines with fixed addresses (the masters) are created in it.
    *

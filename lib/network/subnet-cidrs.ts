@@ -29,7 +29,7 @@ export function subnetCidrs(cidr: Cidr, zones: number): SubnetCidrs {
   return { reserved: block(0), publicCidrs: blocks(1), privateCidrs: blocks(9) };
 }
 
-/** Longest prefix of a range whose reserved block has room for one subnet with fixed addresses per zone. */
+/** Longest prefix of a range whose reserved block has space for one subnet with fixed addresses per zone. */
 export function longestPrefix(zones: number): number {
   return FIXED_SUBNET_PREFIX - BLOCK_BITS - Math.ceil(Math.log2(zones));
 }

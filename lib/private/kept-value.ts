@@ -21,7 +21,7 @@ export function keepValue(
 }
 
 /**
- * Keeps an attribute of a live resource, and stops a plan with another value for it. Terraform checks this as `keepValue` does. A
+ * Preserves an attribute of a live resource, and stops a plan with another value for it. Terraform checks this as `keepValue` does. A
  * second call for the same attribute adds nothing.
  *
  * @param attribute its name in Terraform
@@ -41,7 +41,7 @@ export function keepAttribute(
   if (refusal) addCheck(resource, "postcondition", condition, refusal(`\${${live}}`));
 }
 
-/** Keeps the live value of an attribute, whatever the program declares. */
+/** Preserves the live value of an attribute, whatever the program declares. */
 export function ignoreChanges(resource: TerraformResource, attribute: string): void {
   const all = new Set([...(resource.lifecycle?.ignoreChanges ?? []), attribute]);
   resource.lifecycle = { ...resource.lifecycle, ignoreChanges: [...all] };

@@ -18,7 +18,7 @@ interface Entry {
   readonly rule: keyof typeof REFUSALS;
   readonly keys: Keys;
   readonly value: string;
-  /** The line that keeps it: the texts before and after the deployed value. */
+  /** The line that preserves it: the texts before and after the deployed value. */
   readonly line: readonly [string, string];
   /** Otherwise the state follows a change. */
   readonly isKept: boolean;

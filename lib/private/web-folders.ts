@@ -183,7 +183,7 @@ function rootsIn(settings: string): Root[] {
   });
 }
 
-/** It follows `cd`, and skips the step that installs the server. */
+/** It follows `cd`, and skips the command that installs the server. */
 function rootsOfCommand(command: string, workdir: string): Root[] {
   let folder = workdir;
   return command.split(/&&|;/).flatMap((step) => {

@@ -25,7 +25,7 @@ export const UPLOADS = ".cdktf-mesos";
 export const REMOVE_OLD_SCRIPTS = "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete";
 
 /**
- * A step that needs no login of its own, unlike each of Terraform's: `on-node` runs it on a shared connection.
+ * A provisioner that needs no login of its own, unlike Terraform's: `on-node` runs it on a shared connection.
  *
  * It must have no secrets. Its commands are single lines of sh, and the first failure ends it. They must be safe to repeat, and to go on after
  * Ctrl-C, because they have no terminal.
@@ -38,7 +38,7 @@ export interface SharedStep {
   readonly after?: readonly string[];
 }
 
-/** A step on a machine. */
+/** A provisioner on a machine. */
 export type NodeStep = FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner | SharedStep;
 
 /** Commands that create a folder below `UPLOADS`, in place of an earlier upload. */
@@ -46,7 +46,7 @@ export function emptyFolder(folder: string): string[] {
   return [REMOVE_OLD_SCRIPTS, `rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`];
 }
 
-/** The step that uploads a local directory to such a folder, with more files and commands if there are any. */
+/** The provisioner that uploads a local directory to such a folder, with more files and commands if there are any. */
 export function uploadDirectory(
   source: string,
   folder: string,
@@ -61,7 +61,7 @@ export function uploadDirectory(
 }
 
 /**
- * SSH connection of a provisioner to a node. The step `check-host-keys` must run before it.
+ * SSH connection of a provisioner to a node. `check-host-keys` must run before it.
  *
  * Terraform makes the script of a provisioner writable for all users. So the script is in the home directory of the SSH
  * user, not in /tmp, which is open to all users.
@@ -145,7 +145,7 @@ export function onNode(
   ];
 }
 
-/** A step that runs commands until one fails. */
+/** A provisioner that runs commands until one fails. */
 export function remote(...commands: string[]): RemoteExecProvisioner {
   return { type: "remote-exec", inline: ["set -eu", ...commands] };
 }

@@ -17,27 +17,27 @@ import { machineAccess } from "./provisioner";
 
 /** Properties for `onDestroy`. */
 export interface OnDestroyProps {
-  /** Machines on which the steps run, or an expression for their list. */
+  /** Machines on which the provisioners run, or an expression for their list. */
   readonly hosts: readonly MesosHost[] | string;
   readonly ssh: ResolvedSshAccess;
   /** Directory on the machines with the scripts to run there, in its folder `bin`. */
   readonly root: string;
   /** `localStep`s with `storedAccess` and `stored` in their input. */
   readonly steps: readonly LocalExecProvisioner[];
-  /** More values that the steps can read by `stored`. */
+  /** More values that the provisioners can read by `stored`. */
   readonly own?: Record<string, string>;
-  /** A changed value runs the steps too. */
+  /** A changed value runs the provisioners too. */
   readonly triggersReplace?: Record<string, string>;
-  /** Resources that must still exist when the steps run. */
+  /** Resources that must still exist when the provisioners run. */
   readonly dependsOn?: readonly ITerraformDependable[];
-  /** Provisioners that run before the steps. */
+  /** Provisioners that run first. */
   readonly before?: readonly LocalExecProvisioner[];
   /** Whether the machines are gone for good. If so, nothing runs. */
   readonly forget: boolean;
 }
 
 /**
- * Creates a resource that runs steps on machines when it is destroyed. Its input keeps the login, because a provisioner
+ * Creates a resource that runs provisioners on machines when it is destroyed. Its input stores the login, because a provisioner
  * can then read nothing else.
  */
 export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): TerraformData {
@@ -59,7 +59,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
   });
 }
 
-/** Makes a step run when its resource is destroyed. */
+/** Makes a provisioner run when its resource is destroyed. */
 export function atDestroy(step: LocalExecProvisioner): LocalExecProvisioner {
   return { ...step, when: "destroy" };
 }
@@ -69,7 +69,7 @@ export function stored(name: string): string {
   return `\${self.output.${name}}`;
 }
 
-/** The input with which a step of such a resource logs in. */
+/** The input with which a provisioner of such a resource logs in. */
 export function storedAccess(scope: Construct, ssh: ResolvedSshAccess): StoredAccess {
   const hosts = ssh.hosts
     ?.filter(hasOwnLogin)
@@ -96,7 +96,7 @@ export interface ClusterBasics extends Pick<OnDestroyProps, "ssh" | "forget"> {
 }
 
 /**
- * The input by which a destroy-time step finds the private key on this computer. The state has the path of the
+ * The input by which a destroy-time provisioner finds the private key on this computer. The state has the path of the
  * last deploy, which may have run on another one.
  *
  * Such a provisioner cannot refer to a variable. So it gets the variable's default, and the name of the environment variable that sets it.

@@ -13,14 +13,14 @@ const ID = "MesosLocalScripts";
 
 const stacksWithCopy = new WeakSet<TerraformStack>();
 
-/** Path of the steps' bundle in the folder of the stack, which has one copy of it. */
+/** Path of the provisioners' bundle in the folder of the stack, which has one copy of it. */
 export function stepProgram(scope: Construct): string {
   const stack = TerraformStack.of(scope);
   const files = childOf(stack, ID, () => addFiles(stack));
   return `${files.path}/steps/main.js`;
 }
 
-/** Writes the settings with which the steps mark the masters' copy of the state. Call it during the synth. */
+/** Writes the settings with which the provisioners mark the masters' copy of the state. Call it during the synth. */
 export function writeCopySettings(stack: TerraformStack, settings: StateCopySettings): void {
   stacksWithCopy.add(stack);
   const folder = writableStackFolder(stack);
@@ -29,7 +29,7 @@ export function writeCopySettings(stack: TerraformStack, settings: StateCopySett
   writeFileSync(join(folder, STATE_COPY_FILE), JSON.stringify(settings));
 }
 
-/** With the settings of an earlier synth, the steps would log in to masters that the stack no longer uses. */
+/** With the settings of an earlier synth, the provisioners would log in to masters that the stack no longer uses. */
 function addFiles(stack: TerraformStack): TerraformAsset {
   const files = scriptDirectory(stack, ID, join(bundlesFolder(), "provisioners"));
   writeAtSynth(files, (folder) => {

@@ -11,7 +11,7 @@ import type { ResolvedSshAccess } from "./ssh-access";
 const NODE = "TERRAFORM_PID=$PPID NODE_OPTIONS= NODE_EXTRA_CA_CERTS= node";
 
 /**
- * A provisioner that runs one of our steps where Terraform runs.
+ * A `local-exec` that runs one of our provisioners on the user's computer.
  *
  * @param input may have tokens in any value. Its texts are templates, as everywhere in cdktf. A function is called at synth
  */
@@ -33,7 +33,7 @@ export function localStep<Name extends StepName>(
   };
 }
 
-/** The input with which a step logs in to machines during a deploy. */
+/** The input with which a provisioner logs in to machines during a deploy. */
 export function stepAccess(ssh: ResolvedSshAccess, machines: readonly MesosHost[]): DeclaredAccess {
   const { bastionHost: host, bastionUser: user, bastionPrivateKeyFile: keyFile } = ssh;
   return {
@@ -53,7 +53,7 @@ export function machineAccess(machine: MesosHost): MachineAccess {
   return { host, record, name, user, port: port === undefined ? undefined : numberText(port), keyFile };
 }
 
-/** A condition in Terraform's language, as a value in the input of a step. */
+/** A condition in Terraform's language, as a value in the input of a provisioner. */
 export function stepCondition(expression: string): boolean {
   return { $json: `\${${expression}}` } satisfies JsonTemplate as unknown as boolean;
 }

@@ -18,14 +18,14 @@ export interface IMesosCluster extends IConstruct {
    */
   readonly agentCount?: number;
   /**
-   * The launcher through which `MesosTask` runs tasks.
+   * The registry to which `MesosTask` adds its task.
    *
    * @internal
    */
   readonly _launcher: ClusterLauncher;
 }
 
-/** The part of a `Launcher` that checks and completes the properties of a task. `Launcher.of` returns all of it. */
+/** The part of a `TaskRegistry` that checks and completes the properties of a task. `TaskRegistry.of` returns all of it. */
 export interface ClusterLauncher {
   readonly isPlainMesos: boolean;
   readonly protection: Protection;

@@ -33,7 +33,7 @@ function monitoringKey(settings: Settings): DataKey {
   };
 }
 
-/** Prometheus deletes its oldest data when it gets less room. */
+/** Prometheus deletes its oldest data when it gets less disk space. */
 export function historySizeKey(settings: Settings): DataKey {
   const { monitoringGiB } = settings;
   return {

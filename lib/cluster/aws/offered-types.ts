@@ -18,7 +18,7 @@ export interface OfferedTypesProps {
   readonly mayBeNew: string;
 }
 
-/** Machines of one type. They take the zones or subnets in turn. */
+/** Machines of one type. They take the zones or subnets round-robin. */
 interface TypedMachines {
   readonly instanceType: string;
   /** The most that there will be. */

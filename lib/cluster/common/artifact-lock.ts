@@ -16,7 +16,7 @@ export interface ArtifactLockProps {
   readonly ssh: ResolvedSshAccess;
   /** The first master. */
   readonly master: MesosHost;
-  /** Steps that wait for its boot. */
+  /** Provisioners that wait for its boot. */
   readonly boot: readonly NodeStep[];
   readonly options: Pick<NodeOptions, "artifacts" | "artifactFolder" | "artifactMirror">;
   /** Resources that must exist before the master can be reached. */
@@ -24,9 +24,9 @@ export interface ArtifactLockProps {
 }
 
 /**
- * Keeps the artifact lock in the state, which colleagues share and which outlives every machine.
+ * Stores the artifact lock in the state, which colleagues share and which outlives every machine.
  *
- * A provisioner has no result, so its step writes a file, and a second resource takes that into the state. The lock is made again only
+ * A provisioner has no result, so it writes a file, and a second resource takes that into the state. The lock is made again only
  * when the user names other sources: newer defaults of this library do not change a live cluster.
  */
 export class ArtifactLock extends Construct {

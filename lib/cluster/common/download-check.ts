@@ -32,7 +32,7 @@ interface Machines {
 }
 
 /**
- * The step for a resource that machines wait for, and that a live cluster has already. Terraform runs a provisioner only when it creates
+ * The provisioner for a resource that machines wait for, and that a live cluster has already. Terraform runs it only when it creates
  * its resource, and again after a failure.
  */
 export function downloadCheck(cluster: Construct, props: Sources, machines: Machines): LocalExecProvisioner {

@@ -59,7 +59,7 @@ export interface JoinProps {
    * @default - every state of such a cluster has that record
    */
   readonly oldest?: TerraformData;
-  /** Whether the masters keep a secret of any origin, so that a clone may have fetched it. On AWS, they keep only files of the project. */
+  /** Whether the masters store a secret of any origin, so that a clone may have fetched it. On AWS, they store only project files. */
   readonly mastersKeepSecret?: boolean;
   readonly options: Pick<
     NodeOptions,
@@ -97,7 +97,7 @@ const BIN = "/opt/cdktf-mesos/bin";
 /** Paths on a machine to which its files and its secrets are uploaded. */
 const [NODE_FILES, JOIN_ENV] = [`${UPLOADS}/node-files`, `${UPLOADS}/join.env`];
 
-/** Number of agents that a new master asks for the network it joins. One answer is enough. */
+/** Number of agents that a new master queries for the network it joins. One response is enough. */
 const ASKED_AGENTS = 10;
 
 /**
@@ -261,7 +261,7 @@ export class Join extends Construct {
     });
   }
 
-  /** Addresses of the agents that a new master asks for its network. Masters that run tasks are left out. */
+  /** Addresses of the agents that a new master queries for its network. Masters that run tasks are left out. */
   private askedAgents(): string[] {
     const { masters, agents, agentAddresses } = this.props;
     return agentAddresses

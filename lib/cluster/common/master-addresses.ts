@@ -22,7 +22,7 @@ export function masterPlaces(subnetCidrs: string[], masters: number): MasterPlac
   });
 }
 
-/** Subnets and addresses of masters with given addresses, which are in each zone by turns. */
+/** Subnets and addresses of masters with given addresses, which go to the zones round-robin. */
 export function givenPlaces(addresses: string[], zones: number): MasterPlace[] {
   return addresses.map((address, index) => ({ subnet: index % zones, address }));
 }

@@ -7,7 +7,7 @@ import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { machineAccess } from "../../ssh/provisioner";
 import { type Launcher, launchersIn } from "../../deployment/launcher";
 
-/** Records which states the masters keep a copy of: in a comment for the commands, and in a file of each stack for the steps. */
+/** Records which states the masters store a copy of: in a comment for commands, and in a file of each stack for provisioners. */
 export class StateCopy extends TerraformElement {
   /** @param masters those that may be contacted */
   constructor(

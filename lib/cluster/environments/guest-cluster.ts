@@ -15,7 +15,7 @@ import { ProjectState, stateReader } from "../imported/project-state";
 import type { DeclaredOutput } from "../imported/synthesized-project";
 import { resolvedIn, stateSettings } from "./environment-stack";
 
-/** The cluster of another stack, for the tasks of an environment. On hosts of your own, its masters keep a copy of this stack's state too. */
+/** The cluster of another stack, for the tasks of an environment. On hosts of your own, its masters also store this stack's state. */
 export function guestCluster(stack: TerraformStack, id: string, cluster: IMesosCluster): ImportedCluster {
   if (environmentAround(stack) === undefined)
     return new ImportedCluster(stack, id, (scope) => referToCluster(scope, cluster, {}));

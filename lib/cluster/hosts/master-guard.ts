@@ -55,7 +55,7 @@ export class MasterGuard {
     const input = { ...this.onMasters, passwords: { hash, hashFile } };
     const compare = localStep(this.cluster, "compare-passwords", input);
     this.passed.provisioners = [compare];
-    // after the step that waits for the host
+    // after the provisioner that waits for the host
     for (const { provisioners } of senders) provisioners?.splice(1, 0, compare);
     const secret = `\${substr(${dependable(join.record)}.id, 0, 8)} ${Fn.base64encode(join.secret)}`;
     const copy = new TerraformData(this.cluster, "SecretCopy", {
@@ -67,7 +67,7 @@ export class MasterGuard {
 
   /**
    * No trigger may depend on a user's secret, because the state would have it. So plans compare its hash with a file in the project,
-   * which the steps and the commands write.
+   * which the provisioners and the commands write.
    *
    * @returns the path of that file
    */

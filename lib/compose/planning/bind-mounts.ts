@@ -76,7 +76,7 @@ export function hasFiles(folder: string): boolean {
   return names?.some((name) => !/^\.(?:gitkeep|keep|gitignore|DS_Store)$/.test(name)) ?? true;
 }
 
-/** A verdict that refuses a mount. */
+/** A decision that refuses a mount. */
 export function refusal(text: string, topic: Topic = "mount"): Verdict {
   return { kind: ComposeMount.NONE, level: "refused", text, topic };
 }

@@ -29,7 +29,7 @@ export interface Surroundings {
 /** The share of the limits of `files` that paths may take. The rest is for texts and secrets. */
 const ROOM = 0.95;
 
-/** The verdicts about all binds of an application. */
+/** The decisions about all binds of an application. */
 export function judgeBinds(
   binds: readonly ServiceBind[],
   project: Project,

@@ -20,7 +20,7 @@ const TASK_OPTIONS: readonly (keyof ComposeServiceOptions)[] = [
   ...(["autoscaling", "fixedAddress", "spread", "updateStrategy", "rollBackOnChangedData"] as const),
 ];
 
-/** Makes jobs of the services that are added for the command `run`. So they reserve no room, open no port, and `start` leaves them alone. */
+/** Makes jobs of the services that are added for the command `run`. So they reserve no capacity, open no port, and `start` skips them. */
 export function withJobs(options: Options, added: readonly string[]): Options {
   const jobs = added.map((name) => {
     const kept = Object.entries(own(options, name) ?? {}).filter(

@@ -29,7 +29,7 @@ const FIXES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** The verdict about a path of the host's system, and none about other paths. */
+/** The decision about a path of the host's system, and none about other paths. */
 export function judgeSystem(bind: Bind): Verdict | undefined {
   const [, name] = OF_APPLICATIONS.exec(bind.source) ?? [];
   const isOfSystem = name === undefined ? SYSTEM.test(bind.source) : OF_SYSTEM.test(name);
@@ -53,7 +53,7 @@ export function needsContent(bind: Bind, written: readonly string[]): boolean {
   return isReadOnly && !written.some((path) => isWithin(path, isCommon ? source : parent));
 }
 
-/** The verdict about the host's clock or Docker's socket, and none about other paths. */
+/** The decision about the host's clock or Docker's socket, and none about other paths. */
 function judgeSpecial({ source, target }: Bind): Verdict | undefined {
   if (CLOCK.test(source))
     return {

@@ -1,6 +1,6 @@
 /**
  * Decides which services get a folder for their image's `VOLUME`. The agent finds the paths, so a service whose image is unread gets one
- * too. No obstacle depends on a lookup: one that fails can add a folder, but never takes a service's own away.
+ * too. No blocker depends on a lookup: one that fails can add a folder, but never takes a service's own away.
  */
 import { posix } from "node:path";
 import type { DatabaseImage } from "../../contracts/database-images";

@@ -55,7 +55,7 @@ export class KeptBinds {
     private readonly served: ServedSecrets,
   ) {}
 
-  /** The verdict about one of them. A choice for one mount of a source holds for all. */
+  /** The decision about one bind. A choice for one mount of a source applies to all. */
   public judge(bind: ServiceBind, built?: BuiltFiles): Verdict {
     const same = this.binds.filter(({ folder }) => folder === bind.folder);
     const [isConfirmed, isDeclined] = [ComposeMount.UPLOAD, ComposeMount.VOLUME].map((choice) =>

@@ -30,7 +30,7 @@ export function limitsOf({ keys }: ComposeService): ContainerSpec {
   };
 }
 
-/** Whether the output of a service is kept. Docker keeps a copy with every other driver too. */
+/** Whether the output of a service is stored. Docker stores a copy with every other driver too. */
 export function outputOf(service: ComposeService): ContainerSpec {
   const { logging } = service.keys;
   if (logging?.driver === "none") return { dropsOutput: true };

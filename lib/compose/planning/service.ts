@@ -74,7 +74,7 @@ export class ComposeService {
     );
   }
 
-  /** Runs a step for one of its keys. If that finds something unreadable, the key is refused. */
+  /** Runs an action for one of its keys. If that finds something unreadable, the key is refused. */
   public attempt<Result>(path: Path, step: () => Result): Result | undefined {
     return this.findings.attempt(
       find(this.tree, ...path) ?? this.tree.at,

@@ -53,7 +53,7 @@ export function portSummary(services: readonly ServiceWithPorts[], page?: Servic
   };
 }
 
-/** The service that ends HTTPS itself, or that judges visitors by their addresses. At other ports, it counts only if port 80 is unused. */
+/** The service that ends HTTPS itself, or that checks the addresses of visitors. At other ports, it counts only if port 80 is unused. */
 export function ownProxyOf(services: readonly ServiceWithPorts[]): OwnProxy | undefined {
   const at = (number: number) => services.find((one) => openTcp(one).some(({ port }) => port === number));
   const plain = at(80);

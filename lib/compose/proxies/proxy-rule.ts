@@ -24,12 +24,12 @@ export interface ProxyRule {
   readonly rank: number;
   readonly priority: number;
   readonly hasTls: boolean;
-  /** Beginnings of paths that get another answer than the rest. */
+  /** Beginnings of paths that get another route than the rest. */
   readonly parts?: readonly string[];
   /** Whether nothing is lost if other rules take all its requests. */
   readonly isSpare?: boolean;
   /**
-   * The answer to some of its requests; none if they reach no service.
+   * The route for some of its requests; none if they reach no service.
    *
    * @throws Refusal
    */
@@ -56,7 +56,7 @@ export interface Surroundings {
     text: string,
     topic?: Topic,
   ): void;
-  /** Runs a step, and reports its `Refusal`. */
+  /** Runs an action, and reports its `Refusal`. */
   attempt<Result>(service: ComposeService | undefined, step: () => Result): Result | undefined;
 }
 

@@ -25,7 +25,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The result of a step, or its refusal. */
+/** The result of an action, or its refusal. */
 export function orRefusal<Result>(step: () => Result): Result | Refusal {
   try {
     return step();
@@ -35,7 +35,7 @@ export function orRefusal<Result>(step: () => Result): Result | Refusal {
   }
 }
 
-/** The result of a step; undefined if it is refused. */
+/** The result of an action; undefined if it is refused. */
 export function unlessRefused<Result>(step: () => Result): Result | undefined {
   const result = orRefusal(step);
   return result instanceof Refusal ? undefined : result;

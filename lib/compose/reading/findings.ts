@@ -82,7 +82,7 @@ export class Findings {
   }
 
   /**
-   * Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`.
+   * Runs an action. If that finds something unreadable, it becomes a refusal, and the result is `undefined`.
    *
    * @param subject the value that it reads, or else only its place
    */

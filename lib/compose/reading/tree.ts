@@ -123,7 +123,7 @@ export function own<Value>(
     : undefined;
 }
 
-/** The members or entries of a value, each with the step of a path that leads to it. */
+/** The members or entries of a value, each with the path segment that leads to it. */
 export function partsOf(tree: Tree): [step: string | number, part: Tree][] {
   return [...membersOf(tree), ...entriesOf(tree).entries()];
 }

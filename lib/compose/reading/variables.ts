@@ -7,7 +7,7 @@ import { isList, isMapping, type Path, type Place, type Tree } from "./tree";
 /** Gives the value of a variable, if it is set. */
 export type Lookup = (name: string) => string | undefined;
 
-/** The context that is passed to each step while the files are read. */
+/** The context that is passed to each function while the files are read. */
 export interface Reading {
   readonly findings: Findings;
   readonly budget: Budget;

@@ -1,4 +1,4 @@
-/** Asks a registry for the configuration of an image, or whether it has one. It downloads no layers. */
+/** Queries a registry for the configuration of an image, or whether it has one. It downloads no layers. */
 import { objectOf } from "../attempt";
 import { type Variant, variantOf } from "../image-manifest";
 import { type Answer, type Dialogue, RegistryClient } from "../registry-client";
@@ -36,9 +36,9 @@ function clientOf({ repository }: ImageName, loginFor: LoginFor): RegistryClient
 }
 
 /**
- * Asks for the manifest of an image with HEAD, which does not count against Docker Hub's limit.
+ * Requests the manifest of an image with HEAD, which does not count against Docker Hub's limit.
  *
- * @returns the status of the last answer, or 0 without one
+ * @returns the status of the last response, or 0 without one
  */
 export function* askForStatus(
   image: ImageName,

@@ -18,7 +18,7 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   63: "the registry's answer exceeds 4 MiB",
 };
 
-/** The exit codes after which the registry has answered. */
+/** The exit codes after which the registry has responded. */
 const AFTER_ANSWER = ["60", "63"];
 
 /** Carries all dialogues to their ends, with one run of curl for each round. Each request has 5 seconds. */

@@ -105,6 +105,6 @@ function requests(labels: string): string {
 /** All masters follow the runs of jobs, but only the leading one knows all of them. */
 function ofLeader(record: string, metric: string): Recording {
   const query = `max by (name) (mesos_job_${metric} and on (master) mesos_master_elected == 1)`;
-  // not `held`: a job that runs has no due time, also while an agent is away
+  // not `lastKnown`: a job that runs has no due time, also while an agent is away
   return { record, expr: `${query} or (${record} and on () masters:leaderless)` };
 }

@@ -2,7 +2,7 @@ import { Fn, Token } from "cdktf";
 import { hasToken, partsOf } from "../../private/placeholders";
 import { terraformLiteral, terraformValue } from "../../private/terraform-literal";
 
-/** A step gets the result of each expression in one variable, for which Linux allows 128 KiB. JSON takes up to six bytes a character. */
+/** A provisioner gets each expression's result in one variable, for which Linux allows 128 KiB. JSON takes up to six bytes a character. */
 const LONGEST_EXPRESSION = 10_000;
 
 /**

@@ -6,7 +6,7 @@ import type { EcrRepository } from "../../contracts/image-build";
 
 /** A private repository in Amazon ECR for the versions of one image. A destroy removes it with its images. */
 export class ImageRepository extends Construct {
-  /** The input by which a step finds it. */
+  /** The input by which a provisioner finds it. */
   public readonly stepInput: EcrRepository;
 
   constructor(scope: Construct, id: string, clusterName: string, imageName: string) {

@@ -19,7 +19,7 @@ export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): 
  * The first task with a replica that fits on no agent any more, when all replicas are placed one by one.
  *
  * Replicas that need a group of agents come first, then those that take ports of their agent, then the largest. Each goes
- * to the first agent with enough room. A replica that gets no place here may also wait for an offer forever on Mesos.
+ * to the first agent with enough capacity. A replica that is not placed here may also wait for an offer forever on Mesos.
  *
  * @returns undefined when all replicas have a place, or the agents are not known
  */
@@ -55,7 +55,7 @@ interface FreeAgent {
   readonly taken: Set<number | string>;
 }
 
-/** Gives a replica the room that it needs on the first agent that has it; false if none has. */
+/** Gives a replica the capacity that it needs on the first agent that has it; false if none has. */
 function place(demand: Demand, agents: readonly FreeAgent[]): boolean {
   const agent = agents.find(
     ({ group, cpus, memoryMiB, taken }) =>

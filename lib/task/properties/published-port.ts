@@ -12,7 +12,7 @@ export enum PortProtocol {
 /**
  * A port of the cluster that forwards to a port of a task, wherever it runs.
  *
- * Every agent with a router accepts it, and passes new connections to the healthy replicas in turn, or to all if the checks of all fail.
+ * Every agent with a router accepts it, and passes new connections to the healthy replicas round-robin, or to all if all are unhealthy.
  * While none runs, clients get no answer. Without `keepClientAddress`, the task sees the agent's address. Other tasks use its `hostName` instead.
  *
  * A TCP connection lasts as long as its replica and that agent. On AWS, it may be idle for only 350 seconds if the agent's type has

@@ -12,7 +12,7 @@ export interface TaskAutoscaling {
    * @default 1
    */
   readonly minReplicas?: number;
-  /** Greatest number of replicas, at most 1000. The agents must have room for so many. */
+  /** Greatest number of replicas, at most 1000. The agents must have capacity for so many. */
   readonly maxReplicas: number;
   /**
    * Processor use of the average replica, in percent of its `cpus`, from 1 to 10,000. It may be above 100, as a task can use idle CPUs.

@@ -65,7 +65,7 @@ export class Disk extends Construct {
     });
   }
 
-  /** Lines that report what the removal of the disk has kept, and how to delete that. */
+  /** Lines that report what the removal of the disk has retained, and how to delete that. */
   public get kept(): string {
     const { clusterName, volumeName, deleteOnRemoval } = this.props;
     if (deleteOnRemoval === true) return "";

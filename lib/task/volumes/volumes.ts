@@ -56,7 +56,7 @@ export interface RegisteredVolume {
   readonly record: TerraformData;
   /** Its removal keeps the data, deletes a folder (`delete`), or deletes a disk without a last snapshot (`discard`). */
   readonly fate: "keep" | "delete" | "discard";
-  /** Lines that report what its removal has kept, and how to delete that; empty if nothing is kept. */
+  /** Lines that report what its removal has retained, and how to delete that; empty if nothing is. */
   readonly kept: string;
   /** A changed value removes the volume from its agent. */
   readonly mount?: string;
@@ -89,11 +89,11 @@ export abstract class Volumes extends Construct {
 
   /** Removes a volume that leaves the code or is destroyed, and deletes a folder that may go. */
   public readonly removal: TerraformData;
-  /** Lists the data that is kept, as the last step of a destroy. */
+  /** Lists the data that is retained, at the end of a destroy. */
   public readonly report: TerraformData;
   private readonly volumes: RegisteredVolume[] = [];
 
-  /** @param place more input for the step `remove-volume` */
+  /** @param place more input for the provisioner `remove-volume` */
   protected constructor(
     protected readonly cluster: Construct,
     id: string,

@@ -46,7 +46,7 @@ export function storeRules(
   };
 }
 
-/** An obstacle that holds for a folder on any agent. */
+/** A blocker that applies to a folder on any agent. */
 export function replicaObstacle(task: Placement): Obstacle | undefined {
   if (task.updateStrategy === UpdateStrategy.START_FIRST)
     return {
@@ -59,7 +59,7 @@ export function replicaObstacle(task: Placement): Obstacle | undefined {
 }
 
 /**
- * An obstacle to a folder on this agent.
+ * A blocker for a folder on this agent.
  *
  * @param advice how to get another volume, like "give the application a volume"
  */
@@ -75,7 +75,7 @@ export function placeObstacle(
   return undefined;
 }
 
-/** The end of a message about data that an obstacle would lose. */
+/** The end of a message about data that a blocker would lose. */
 export function becauseOf({ cause, fix }: Obstacle): string {
   return `because ${cause}; ${fix === undefined ? "" : `${fix}, or `}set keepImageVolumes to false if that data is disposable`;
 }

@@ -112,7 +112,7 @@ function matching(part: string, field: Field): number[] {
   const items = part.split(",").map((item) => itemNumbers(item, field));
   return all.filter((number) =>
     items.some(([first = NaN, end, step]) => {
-      // A step without an end goes on to the end of the month, year or calendar.
+      // An increment without an end goes on to the end of the month, year or calendar.
       const last = end ?? (step === undefined ? first : field === FIELDS.dayFromEnd ? least : most);
       return (
         Math.min(first, last) <= number &&
@@ -143,7 +143,7 @@ function weekdayFault(item: string): ScheduleFault | undefined {
   };
 }
 
-/** Checks a number or a range, with or without a step. */
+/** Checks a number or a range, with or without an increment. */
 function itemFault(item: string, field: Field): ScheduleFault | undefined {
   const [name, least, most] = field;
   if (/^\*\/\d+$/.test(item)) {
@@ -153,7 +153,7 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
     };
   }
   const [first = NaN, end, step] = itemNumbers(item, field);
-  // systemd ends a range at its last step
+  // systemd ends a range at its last increment
   const last = end === undefined || !step || end < first ? (end ?? first) : end - ((end - first) % step);
   if (![first, last].every((one) => one >= least && one < most + 1)) {
     return { rule: `have ${name} from ${least} to ${most}`, fix: RANGE_FIXES.get(field) ?? TIME_FIX };
@@ -178,7 +178,7 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
   };
 }
 
-/** The beginning, the end and the step of an item; none if it has another form. */
+/** The beginning, the end and the increment of an item; none if it has another form. */
 function itemNumbers(item: string, field: Field): (number | undefined)[] {
   const number = field === FIELDS.second ? "\\d+(?:\\.\\d+)?" : "\\d+";
   const match = new RegExp(`^(${number})(?:\\.\\.(${number}))?(?:/(${number}))?$`).exec(item);

@@ -76,7 +76,7 @@ export function installJob(
   };
 }
 
-/** The check of a backup is the last step, so it sees the room that the services leave, and its failure holds none of them back. */
+/** The check of a backup comes last, so it sees the capacity that the services leave, and its failure blocks none of them. */
 function createCheck(
   scope: Construct,
   { task }: JobSpec,

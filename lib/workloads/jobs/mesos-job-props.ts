@@ -48,7 +48,7 @@ export interface MesosJobProps extends ContainerOptions {
    */
   readonly tries?: number;
   /**
-   * How long a run in a deploy or by hand may wait for an agent with room, in seconds, from 1 to 86400. Then it is given up. Scheduled runs
+   * How long a run in a deploy or by hand may wait for free capacity, in seconds, from 1 to 86400. Then it is given up. Scheduled runs
    * wait as long as it takes.
    *
    * @default 600

@@ -57,10 +57,10 @@ const CREATION_SEC = 30;
 /**
  * A job that backs up a volume with restic on a schedule, and keeps a number of backups. `cdktf-mesos restore` puts one back.
  *
- * The volume's tasks pause while its agent writes a local copy, so each backup has the data of one moment. If the agent has no room for
+ * The volume's tasks pause while its agent writes a local copy, so each backup has the data of one moment. If the agent lacks space for
  * that, they pause for the whole transfer.
  *
- * A deploy fails if a new or changed job has no room to run, or cannot open its repository and write to it.
+ * A deploy fails if a new or changed job has no capacity to run, or cannot open its repository and write to it.
  *
  * A run that is killed leaves no backup that counts. It may leave a lock, which blocks backups, but not restores, for 30 minutes.
  */

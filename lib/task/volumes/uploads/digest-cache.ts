@@ -5,7 +5,7 @@ import { digestOf, type FileDigest } from "../../../contracts/file-digest";
 import { readJson } from "../../../contracts/text-file";
 import type { SourceEntry } from "./source-files";
 
-/** Some file systems count time in steps of two seconds, so a younger file may change again and keep its time. */
+/** Some file systems count time in increments of two seconds, so a younger file may change again and keep its time. */
 const SETTLED_MS = 2000;
 
 /**

@@ -13,7 +13,7 @@ interface Mounting {
   readonly volumes: readonly { readonly volume: IVolume; readonly subPath?: string }[];
 }
 
-/** The part of a `Launcher` that uploads need. */
+/** The part of a `TaskRegistry` that uploads need. */
 interface Cluster {
   readonly repair: string;
   prepareFor(resource: VolumeUpload["uploaded"]): void;
@@ -66,7 +66,7 @@ export function useUploads(
   withMetadata(updated, () => ({ repeatsUploads: uploads.map(({ upload }) => upload.path) }));
 }
 
-/** The input with which the last step of a task repeats its uploads, or undoes them after a failure. */
+/** The input with which the last provisioner of a task repeats its uploads, or undoes them after a failure. */
 export function mountedUploads(task: Mounting): MountedUploads | undefined {
   const uploads = uploadsOf(task).map(({ upload }) => upload);
   // All volumes of a task are on one agent.

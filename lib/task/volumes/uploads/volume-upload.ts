@@ -136,7 +136,7 @@ export class VolumeUpload extends Construct {
     return this.manifest.entries;
   }
 
-  /** The input with which a step uploads it. The time of the plan tells one deploy from the next. */
+  /** The input with which a provisioner uploads it. The time of the plan tells one deploy from the next. */
   public get stepInput(): MountedUploads {
     return {
       access: stepAccess(this.agent.ssh, [this.agent.machine]),
