@@ -52,7 +52,7 @@ export function imageTags(pins: readonly (Pin & { readonly name: string })[]): s
   return pins.flatMap(({ name, tag, digest }) => (digest ? `image:${name}=${pinWord({ tag, digest })}` : []));
 }
 
-/** The pins in those tags, as words by the names of their tasks. */
+/** The pins in those tags, as tokens by the names of their tasks. */
 export function pinsIn({ tags = [] }: Pick<StoredBackup, "tags">): Map<string, string> {
   const found = tags.map((tag) => /^image:([\w.-]+)=([\w.:]+)$/.exec(tag)).filter((match) => match !== null);
   return new Map(found.map(([, name = "", word = ""]) => [name, word]));

@@ -1,7 +1,7 @@
 /** The exit codes by which our scripts on machines report a cause. They avoid those of restic, which `volume-data` passes on. */
 
 export const EXIT_CODES = {
-  /** `volume-data`: the agent has no room for a copy of the volume. */
+  /** `volume-data`: the agent has no free space for a copy of the volume. */
   noRoom: 80,
   /** `volume-data`: it has none for the copy of any volume. */
   diskFull: 81,
@@ -13,6 +13,6 @@ export const EXIT_CODES = {
   unfitHost: 84,
   /** `volumes`: another stack has taken the volume over, so it was not removed. */
   takenVolume: 85,
-  /** The step `check-downloads`: a program has no source, and no machine has our scripts yet. */
+  /** The provisioner `check-downloads`: a program has no source, and no machine has our scripts yet. */
   missingDownload: 86,
 } as const;

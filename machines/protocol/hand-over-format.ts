@@ -1,4 +1,4 @@
-/** The records that only masters hold, as `replace` and `renew` pass them to a new master. They have no secrets in clear text. */
+/** The records that only masters store, as `replace` and `renew` pass them to a new master. They have no secrets in clear text. */
 import type { Manifest } from "../../lib/contracts/manifest-format";
 import type { History } from "../../lib/contracts/release-format";
 import type { Owner } from "../../lib/contracts/owner";
@@ -9,7 +9,7 @@ import type { TrafficRule } from "../../lib/contracts/traffic-rules";
 /** On a master, it has a file with a `HandOver` for each service and job, until a deploy installs that. */
 export const HAND_OVER_FOLDER = "/var/lib/cdktf-mesos/hand-over";
 
-/** The records of one service or job. Apart from the pin and the runs, they hold only while its definition stays the same. */
+/** The records of one service or job. Apart from the pin and the runs, they apply only while its definition stays the same. */
 export interface HandOver {
   readonly name: string;
   /** The hash of the job, or of the service's first replica. */
@@ -39,7 +39,7 @@ export interface HandOver {
   readonly job?: {
     /** The time from which its schedule counts, in seconds since 1970. */
     readonly declaredAt: number;
-    /** The time of the last run that was asked for, as in the id of a task, or 0. */
+    /** The time of the last requested run, as in the id of a task, or 0. */
     readonly asked: number;
     /** The hashes that its definition had before it moved. */
     readonly former?: readonly string[];

@@ -26,18 +26,18 @@ export interface Pin {
   readonly isPulled?: boolean;
 }
 
-/** A pin as a word that needs no quotes. One with a digest sorts after one without. */
+/** A pin as a token that needs no quotes. One with a digest sorts after one without. */
 export function pinWord({ tag, digest, isPulled }: Pin): string {
   return `${tagKey(tag)}.${digest === undefined ? "none" : `${isPulled ? "pulled" : "ran"}.${digest}`}`;
 }
 
-/** Reads such a word; undefined if it is damaged, or about another tag. */
+/** Reads such a token; undefined if it is damaged, or about another tag. */
 export function parsePin(word: string, tag: string): Pin | undefined {
   const [, key, kind, digest] = /^(\w+)\.(?:none|(pulled|ran)\.(sha256:[0-9a-f]{64}))$/.exec(word) ?? [];
   return key === tagKey(tag) ? { tag, digest, isPulled: kind === "pulled" } : undefined;
 }
 
-/** A pin in the answer to the request `pins`. */
+/** A pin in the response to the request `pins`. */
 export interface ListedPin extends Pin {
   readonly name: string;
   readonly isJob: boolean;

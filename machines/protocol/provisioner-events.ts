@@ -1,19 +1,19 @@
-/** The events that a provisioner's step reports. Terraform passes on only lines of text, so each event is one. */
+/** The events that a provisioner reports. Terraform passes on only lines of text, so each event is one. */
 import { attempt } from "../../lib/contracts/attempt";
 import { shellWord } from "../../lib/contracts/shell-word";
 
-/** The command `cdktf-mesos` sets this variable to get events as JSON. Without it, a step prints only their texts. */
+/** The command `cdktf-mesos` sets this variable to get events as JSON. Without it, a provisioner prints only their texts. */
 export const EVENTS_VARIABLE = "CDKTF_MESOS_EVENTS";
 
-/** Every text that a step passes on is inside an event, so no task's output can begin a line with this. */
+/** Every text that a provisioner passes on is inside an event, so no task's output can begin a line with this. */
 const MARK = "cdktf-mesos-event:";
 
-/** Terraform's `remote-exec` runs our scripts on machines, so they are no steps. They begin a report of success with the state `ok`. */
+/** Terraform's `remote-exec` runs our scripts on machines, so they send no events. They begin a report of success with the state `ok`. */
 export function isSuccessLine(line: string): boolean {
   return /^ok {2,}\S/.test(line);
 }
 
-/** A step's progress report for our command. */
+/** A provisioner's progress report for our command. */
 export interface StepEvent {
   /** Lines for people. Programs must not read them. */
   readonly text?: string;
@@ -23,13 +23,13 @@ export interface StepEvent {
   readonly isOfConnection?: boolean;
   /** Whether a host shows another key, or cannot be reached for its removal, as after a reinstallation or a loss. */
   readonly missesHost?: boolean;
-  /** The step's current activity, like `pulling the image`. */
+  /** The provisioner's current phase, like `pulling the image`. */
   readonly step?: string;
   /** The last word once all is done, if it is not the planned one. */
   readonly result?: string;
   /** A replica that has begun to run. */
   readonly running?: string;
-  /** Whether a job lacks room. A later step may free it, so the command asks again at the end. */
+  /** Whether a job lacks capacity. A later provisioner may free some, so the command checks again at the end. */
   readonly lacksRoom?: boolean;
   /** A host name that has no certificate yet. */
   readonly uncertified?: { readonly host: string; readonly reason: string };
@@ -42,14 +42,14 @@ export interface StepEvent {
 
 /** A failure that a launcher has found, unlike a lost connection. */
 export type StepFailure =
-  /** It is another service than the step's own if the step has waited for that. */
+  /** It may be another service than the provisioner's own, for which that has waited. */
   | { readonly service: string; readonly reason: string; readonly details: readonly string[] }
   | { readonly job: string }
   | { readonly hasOldAgents: true };
 
 /**
- * The commands that explain or fix the failure among a step's events, without the name of the program. There are none if the step has not
- * reached a launcher, because neither would they.
+ * The commands that explain or fix the failure among a provisioner's events, without the name of the program. There are none if it has
+ * not reached a launcher, because neither would they.
  *
  * @param hasOldLogs whether the agents keep the output of replicas that have ended
  */

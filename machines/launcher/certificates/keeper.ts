@@ -1,4 +1,4 @@
-/** Keeps a certificate for each name of a route. The leading master orders those that are missing or old, and the others copy them. */
+/** Reconciles certificates with routes' names. The leading master orders those that are missing or old, and the others copy them. */
 import { randomBytes } from "node:crypto";
 import type { Uncertified } from "../../../lib/contracts/router";
 import { type Certificate, parseCertificates } from "../../runtime/router/certificates";
@@ -23,7 +23,7 @@ export function uncertified(master: Master): Uncertified[] {
 
 export class Keeper {
   private shared?: string;
-  /** The last error of each name or step, so that a lasting one is logged once. */
+  /** The last error of each name or phase, so that a lasting one is logged once. */
   private readonly errors = new Map<string, string>();
 
   /** @param fetchOthers gives the encrypted files of the other masters that answer */
@@ -107,7 +107,7 @@ export class Keeper {
     return stdout.trimEnd() === `${token}.${keys.thumbprint}`;
   }
 
-  /** A failure for one name must not keep the others from their turn. */
+  /** A failure for one name must not block the others. */
   private async attempt(subject: string, action: () => Promise<void>): Promise<void> {
     try {
       await action();

@@ -50,7 +50,7 @@ export class Master {
     return this.host.files.read(this.host.paths.certificates);
   }
 
-  /** Keeps those that are for our key, and newer than what this master has. A deploy may restore some while the unit runs. */
+  /** Stores those that are for our key, and newer than what this master has. A deploy may restore some while the unit runs. */
   public async store(candidates: readonly Certificate[]): Promise<void> {
     const { files, clock } = this.host;
     const merged = (): string => {

@@ -5,7 +5,7 @@ import type { Master } from "./master";
 import { propagationSec, withoutInterval } from "./propagation";
 
 /**
- * Gives the chain in PEM, or the reason why there is none. The account is found by its key, so nothing of it is kept.
+ * Gives the chain in PEM, or the reason why there is none. The account is found by its key, so none of it is stored.
  *
  * @param count the number of this try, from 1
  */
@@ -67,7 +67,7 @@ function variablesIn(lines: string): Record<string, string> {
   );
 }
 
-/** The words of Cloudflare or the authority, or else the last ones of the program. */
+/** The error from Cloudflare or the authority, or else the program's last line. */
 function reasonIn({ code, stdout, stderr }: Finished): string {
   const output = `${stdout}\n${stderr}`;
   const lines =

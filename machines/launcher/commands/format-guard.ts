@@ -10,7 +10,7 @@ export const FORMAT_REFUSAL =
   `this master has format ${FORMAT}, which your version of cdktf-mesos does not write, so nothing was changed; ` +
   "deploy with the version that has created or migrated the cluster";
 
-/** Each step of a deploy or a destroy of an older format begins with one of these. Without them, its destroy would call `stop-service`. */
+/** Each provisioner of an older format begins with one of these. Without them, its destroy would call `stop-service`. */
 const OF_OLDER_DEPLOYS = [
   ...["begin-update", "check-agents", "current-pin", "declare-aliases", "drop-former-links"],
   ...["install-job", "install-service", "next-generation", "release-service", "uninstall-launcher"],

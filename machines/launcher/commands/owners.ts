@@ -12,7 +12,7 @@ import type { Removed } from "../model/removals";
 
 export type { Claim, Kind, Owner };
 
-/** A stack from a word like `ID/STACK`; undefined if the word is none. */
+/** Parses a stack like `ID/STACK`; undefined for any other text. */
 export function parseOwner(word = ""): Owner | undefined {
   const [, id, stack] = /^([\w-]*)\/([\w.-]+)$/.exec(word) ?? [];
   return id === undefined || stack === undefined ? undefined : { id, stack };

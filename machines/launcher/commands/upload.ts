@@ -13,7 +13,7 @@ interface Sender {
   readonly owner?: Owner;
 }
 
-/** Two stacks may deploy the same task at once. The extension is the former word, as a launcher may be updated between two requests. */
+/** Two stacks may deploy the same task at once. The extension is a former name, as a launcher may be updated between two requests. */
 function stagedFile({ paths }: Host, { name, owner }: Sender): string {
   return `${paths.run}/${requireName(name)}.${sha256(owner?.id ?? "").slice(0, 16)}.held`;
 }

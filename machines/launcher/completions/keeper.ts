@@ -18,9 +18,9 @@ type Run = Pick<Completion, "task" | "framework" | "agent">;
 export class Completions implements Part {
   /** The services with `mayComplete`. Undefined after a change. */
   private services?: readonly Service[];
-  /** The services whose files this part has changed since its last step. */
+  /** The services whose files this controller has changed since its last pass. */
   private readonly changed = new Set<string>();
-  /** The answers of the other masters that no step has read yet, by replica. */
+  /** The responses of the other masters that no pass has read yet, by replica. */
   private heard?: ReadonlyMap<string, readonly Shared[]>;
   private readonly poll: Poll;
   private published?: string;

@@ -36,7 +36,7 @@ export class Execution {
     private readonly to: ExecutionListener,
   ) {
     this.file = `${startsFolder(host)}/${request.task.id}.json`;
-    // Files are added only now, so that starts that wait for their turn hold no copy of them.
+    // Files are added only now, so that queued starts have no copy of them in memory.
     const { json, hasFiles } = forMesos(host, request.task.service, request.definition);
     // It gets the leader's address, not ZooKeeper's. If this machine is paused, it then cannot start what a later leader has started.
     const submission = {

@@ -7,7 +7,7 @@ import { failoverAction } from "./failover-rules";
 import type { Update } from "./part";
 import type { Watcher } from "./watcher";
 
-/** Limit of subscriptions that wait for an answer. With TLS, a thousand at once would all time out. */
+/** Limit of subscriptions that wait for a response. With TLS, a thousand at once would all time out. */
 const PENDING_MOST = 25;
 
 /** Times are by `Clock.elapsed`. */
@@ -25,7 +25,7 @@ export interface FrameworkListener {
   wake(): void;
 }
 
-/** Holds a connection for each framework, acknowledges the updates of its task, and ends it when that task has ended. */
+/** Has a connection for each framework, acknowledges the updates of its task, and ends it when that task has ended. */
 export class Frameworks {
   private readonly held = new Map<string, Held>();
   private readonly lostAt = new Map<string, number>();
@@ -72,7 +72,7 @@ export class Frameworks {
     for (const [id, at] of this.ending) if (askedAt > at) this.ending.delete(id);
   }
 
-  /** For how long a framework had been without a connection at the last step. */
+  /** For how long a framework had been without a connection at the last pass. */
   public aloneSec(framework: string): number {
     const { askedAt } = this.watcher;
     return askedAt - (this.aloneSince.get(framework) ?? askedAt);

@@ -1,4 +1,4 @@
-/** The interface between the launcher's process and its parts: services, jobs, routes and events. */
+/** The interface between the reconcile loop and its controllers: for services, jobs, routes, events and more. */
 import type { ClusterEvent } from "../../protocol/requests/logs";
 import type { TaskId } from "../../runtime/model/ids";
 import type { MasterState } from "../../runtime/model/mesos-json";
@@ -7,7 +7,7 @@ import type { Host } from "../../runtime/system/ports";
 import type { Service } from "../model/declared";
 import type { VolumeClaims } from "./volume-claims";
 
-/** A status update of a task that this launcher has started or holds. The same update may come more than once. */
+/** A status update of a task that this launcher has started or taken over. The same update may come more than once. */
 export interface Update extends TaskId {
   readonly framework: string;
   /** The id of its agent. */
@@ -16,7 +16,7 @@ export interface Update extends TaskId {
   readonly reason?: string;
   readonly message?: string;
   readonly healthy?: boolean;
-  /** The resources whose limit the task has exceeded, in words. */
+  /** The resources whose limit the task has exceeded, as text. */
   readonly limitation?: string;
 }
 
@@ -26,7 +26,7 @@ export interface LaunchRequest {
   readonly task: TaskId;
   /** The leader whose view led to this start. The task is sent to no other. */
   readonly leader: Leader;
-  /** Called when the request reaches the front of the queue, which may take long, and at each step until the task is submitted. */
+  /** Called when the request reaches the front of the queue, which may take long, and in each pass until the task is submitted. */
   isStillWanted(): boolean;
   /** Gets each line of `mesos-execute` that is not part of an update. */
   line?(text: string): void;
@@ -47,12 +47,12 @@ export type RunResult =
   /** It timed out or vanished. Its framework is torn down. */
   | { readonly kind: "late" };
 
-/** The functions that the process offers to its parts. */
+/** The functions that the reconcile loop offers to its controllers. */
 export interface Launcher {
   readonly host: Host;
   /** The latest view. */
   readonly view: View;
-  /** The answer from which that view was made. */
+  /** The response from which that view was made. */
   readonly state?: MasterState;
   /** Whether this host may start and end tasks now: it leads by a recent view, and no `mesos-execute` of an earlier process is left. */
   readonly leads: boolean;
@@ -61,7 +61,7 @@ export interface Launcher {
   readonly claims: VolumeClaims;
   /** A view that was requested from the leader after this call. */
   refresh(): Promise<View>;
-  /** Schedules a step of all parts. */
+  /** Schedules a pass, in which all controllers reconcile. */
   wake(): void;
   /** Reads the files of a service or job again. */
   reload(name: string): void;
@@ -69,24 +69,24 @@ export interface Launcher {
   launch(request: LaunchRequest): Promise<LaunchResult>;
   /** The same, and waits until the task has ended. */
   runToEnd(request: LaunchRequest, limitSec: number): Promise<RunResult>;
-  /** Reports to all parts why a task does not start, for reasons that Mesos never sees. */
+  /** Reports to all controllers why a task does not start, for reasons that Mesos never sees. */
   hinder(task: TaskId, why: string): void;
   /** Records an event that no view or update shows. */
   note(event: ClusterEvent): void;
-  /** Ends a task with its framework at once, unless that is under way. Call it at each step until the task has left the view. */
+  /** Ends a task with its framework at once, unless that is under way. Call it in each pass until the task has left the view. */
   end(task: Task, why: string): void;
 }
 
 export interface Part {
   /**
-   * Applies the part's rules. It is called after each new view and each event, so it must be quick, and start slow work in the background.
+   * Compares the desired state with the view, and acts. Each new view and each event calls it, so slow work must run in the background.
    *
-   * @returns within how many seconds it needs the next step and the next view, if that is sooner than usual
+   * @returns within how many seconds it needs the next pass and the next view, if that is sooner than usual
    */
   step(): PollIntervals | undefined;
   /** The files of a service or job have changed; of all, if there is no name. */
   reload?(name?: string): void;
-  /** Whether this part manages tasks of this name. Only their frameworks are taken over. */
+  /** Whether this controller manages tasks of this name. Only their frameworks are taken over. */
   owns?(name: string): boolean;
   /** An update has come. It is acknowledged afterwards. */
   update?(update: Update): void;
@@ -94,13 +94,13 @@ export interface Part {
   ending?(task: Task, why: string): void;
   /** A task cannot start, for a reason that Mesos never sees. It is called once for each change of the reason. */
   hindered?(task: TaskId, why: string): void;
-  /** Another part has seen an event. */
+  /** Another controller has seen an event. */
   noted?(event: ClusterEvent): void;
 }
 
-/** The longest waits that a part accepts, in seconds. The launcher takes the shortest of all parts. */
+/** The longest waits that a controller accepts, in seconds. The loop takes the shortest of all. */
 export interface PollIntervals {
-  /** Until the next call of `step`. */
+  /** Until the next pass. */
   readonly stepSec?: number;
   /** Until the next request for the state of Mesos. */
   readonly viewSec?: number;

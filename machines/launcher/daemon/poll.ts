@@ -2,15 +2,15 @@ import { hostOf } from "../../runtime/model/mesos-json";
 import type { Host } from "../../runtime/system/ports";
 import type { Launcher } from "./part";
 
-/** A question that a master asks the others regularly, and after each election. */
+/** A query that a master sends to the others regularly, and after each election. */
 export class Poll {
-  /** When they have last answered, by `Clock.elapsed`, and under which leader. */
+  /** When they have last responded, by `Clock.elapsed`, and under which leader. */
   private answered?: { readonly at: number; readonly leader?: string };
   private isAsking = false;
 
   constructor(private readonly launcher: Pick<Launcher, "host" | "view">) {}
 
-  /** Whether they have answered since the last election. */
+  /** Whether they have responded since the last election. */
   public get isCurrent(): boolean {
     return this.answered !== undefined && this.answered.leader === this.launcher.view.leader?.id;
   }
@@ -19,7 +19,7 @@ export class Poll {
     return this.answered !== undefined;
   }
 
-  /** Asks in the background, if that is due. `ask` returns nothing if there is nobody to ask. */
+  /** Queries in the background, if that is due. The callback returns nothing if it has no peers. */
   public repeat(pauseSec: number, ask: () => Promise<unknown> | undefined): void {
     const { host, view } = this.launcher;
     if (this.isAsking || (this.isCurrent && host.clock.elapsed() - (this.answered?.at ?? 0) < pauseSec))

@@ -13,16 +13,16 @@ import { isStray, type StrayFacts } from "./strays";
 import { VolumeClaims } from "./volume-claims";
 import { Watcher } from "./watcher";
 
-/** Time limit for the leader's answer. After it, the view is too old to act on. */
+/** Time limit for the leader's response. After it, the view is too old to act on. */
 const ANSWER_SEC = 5;
 
-/** While the leader is missing or lacks agents, it is asked at least this often, in seconds. */
+/** While the leader is missing or lacks agents, it is polled at least this often, in seconds. */
 const UNSETTLED_VIEW_SEC = 1;
 
-/** After each step, the process pauses for this multiple of the step's duration, so that a burst of events costs few steps. */
+/** After each pass, the loop pauses for this multiple of the pass's duration, so that a burst of events costs few passes. */
 const REST = { factor: 3, mostSec: 0.2 };
 
-/** The launcher's process: it watches the leading master, holds the frameworks, and has its parts take a step after each event. */
+/** The launcher's loop: it watches the leading master, takes over frameworks, and makes a pass over its controllers after each event. */
 export class LauncherProcess implements Launcher {
   public services = new Map<string, Service>();
   public readonly watcher: Watcher;
@@ -108,7 +108,7 @@ export class LauncherProcess implements Launcher {
     if (leader !== undefined && this.frameworks.end(task.framework, leader)) this.announceEnd(task, why);
   }
 
-  /** Logs why this process or a command ends a task, and tells all parts. */
+  /** Logs why this process or a command ends a task, and tells all controllers. */
   public announceEnd(task: Task, why: string): void {
     this.host.log(`${task.id}: ending framework ${task.framework}: ${why}`);
     this.tell((part) => part.ending?.(task, why));
@@ -124,7 +124,7 @@ export class LauncherProcess implements Launcher {
 
   /** Passes an update on to all listeners. */
   public publish(update: Update): void {
-    // The last part records events, and a failure comes before the wait that it causes.
+    // The last controller records events, and a failure comes before the wait that it causes.
     this.tell((part) => part.update?.(update), this.parts.toReversed());
     this.launches.update(update);
     this.wake();
@@ -148,7 +148,7 @@ export class LauncherProcess implements Launcher {
     const began = clock.elapsed();
     this.next?.cancel();
     this.next = undefined;
-    // Until the first answer, the leader only seems to be missing. That answer brings a step.
+    // Until the first response, which triggers a pass, the leader only seems to be missing.
     if (this.watcher.askedAt === -Infinity) return;
     const owns = (name: string): boolean => this.parts.some((part) => part.owns?.(name));
     if (this.isRecent) {
@@ -165,7 +165,7 @@ export class LauncherProcess implements Launcher {
     const least = (key: keyof PollIntervals, usual: number): number =>
       Math.min(usual, ...intervals.map((one) => one[key] ?? usual));
     this.watcher.keepYoungerThan(least("viewSec", periods.VIEW_SEC));
-    // Each view triggers a step, so an idle launcher needs no others.
+    // Each view triggers a pass, so an idle launcher needs no others.
     const stepSec = least("stepSec", periods.TICK_SEC);
     this.stepWithin(stepSec < periods.VIEW_SEC ? stepSec : 2 * stepSec);
   }
@@ -182,7 +182,7 @@ export class LauncherProcess implements Launcher {
       if (isStray(task, facts)) this.end(task, "it was removed, and has come back with its agent");
   }
 
-  /** A part that fails, as on a full disk, does not stop the others. */
+  /** A controller that fails, as on a full disk, does not stop the others. */
   private tell(message: (part: Part) => unknown, parts = this.parts): void {
     for (const part of parts) {
       try {

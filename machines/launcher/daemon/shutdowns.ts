@@ -4,10 +4,10 @@ import { type Task, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { stoppedFile } from "../commands/services/service-files";
 
-/** The longest pause between two questions to an agent, in seconds. */
+/** The longest pause between two queries to an agent, in seconds. */
 const ASK_SEC = 0.5;
 
-/** An agent that fails to answer this often in a row holds nothing up any longer. */
+/** An agent that fails to answer this often in a row delays nothing any longer. */
 const MOST_MISSES = 3;
 
 /**

@@ -28,7 +28,7 @@ import { LauncherProcess } from "./process";
 /** If the leader takes longer to answer, it is asked again before a command gets the view. */
 const SLOW_ANSWER_SEC = 2;
 
-/** Starts the launcher's process with all its parts, and returns what it offers to commands. */
+/** Starts the reconcile loop with all its controllers, and returns what it offers to commands. */
 export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
   const client = clientOf(launcher, (tasks) => services.forgetFailures(tasks));

@@ -4,18 +4,18 @@ import type { Host } from "../../runtime/system/ports";
 import { ImageChecks } from "../updates/image-checks";
 import { Shutdowns } from "./shutdowns";
 
-/** The pause after each answer, as a multiple of the time it took, and its limits in seconds. It leaves the leader time for other work. */
+/** The pause after each response, as a multiple of its duration, and its limits in seconds. It leaves the leader time for other work. */
 const REST = { factor: 4, least: 0.02, most: 1 };
 
-/** Polls the leading master's state, and shares each answer among all callers. */
+/** Polls the leading master's state, and shares each response among all callers. */
 export class Watcher {
   public view: View;
   public state?: MasterState;
-  /** When the leader was asked for that view, by `Clock.elapsed`. */
+  /** When that view was requested, by `Clock.elapsed`. */
   public askedAt = -Infinity;
   public readonly imageChecks: ImageChecks;
   private readonly shutdowns: Shutdowns;
-  /** The view of `state` alone. Its lists stay the same objects while Mesos gives the same answer, so parts can skip their work. */
+  /** The view of `state` alone. Its lists stay the same objects while Mesos' state does, so controllers can skip their work. */
   private listed: View;
   private waiting: ((view: View) => void)[] = [];
   private isAsking = false;
@@ -31,7 +31,7 @@ export class Watcher {
     this.imageChecks = new ImageChecks(host, () => void this.refresh());
   }
 
-  /** Seconds since the leader was asked for the view. */
+  /** Seconds since the view was requested. */
   public get age(): number {
     return this.host.clock.elapsed() - this.askedAt;
   }
@@ -44,7 +44,7 @@ export class Watcher {
     });
   }
 
-  /** Asks again when the view has this age, or earlier if that is planned already. */
+  /** Refreshes when the view has this age, or earlier if that is planned already. */
   public keepYoungerThan(seconds: number): void {
     const { clock } = this.host;
     const at = Math.max(this.askedAt + seconds, this.restsUntil);
@@ -59,7 +59,7 @@ export class Watcher {
     this.next = undefined;
     this.isAsking = true;
     const state = await mesos.state(this.state);
-    // A task without a status takes its time from the question.
+    // A task without a status takes its time from the request.
     const isSame = state === this.state && this.listed.tasks.every(({ startedAt }) => startedAt > 0);
     this.listed = isSame ? { ...this.listed, askedAt: now } : viewOf(state, now);
     this.state = state;

@@ -13,7 +13,7 @@ interface Closed {
 }
 
 /**
- * Undoes the drains that no command finishes. The command may have run on any master, and gone with it. But each of its steps has a time
+ * Undoes the drains that no command finishes. The command may have run on any master, and gone with it. But each of its phases has a time
  * limit, so the leader's state shows when it is overdue.
  */
 export class AbandonedDrains implements Part {

@@ -60,7 +60,7 @@ async function awaitDrained(host: Host, agent: string): Promise<boolean> {
   return true;
 }
 
-/** Mesos counts a task until its last update is acknowledged, which never happens for a framework that no launcher holds. */
+/** Mesos counts a task until its last update is acknowledged, which never happens for a framework that no launcher has taken over. */
 async function endAbandoned(host: Host, state: MasterState | undefined, agent: string): Promise<void> {
   const { leader, agents, frameworks, tasks } = viewOf(state, host.clock.now());
   const unheld = new Set(frameworks.filter(({ isConnected }) => !isConnected).map(({ id }) => id));

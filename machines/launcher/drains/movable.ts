@@ -18,7 +18,7 @@ interface Room {
   readonly services: Set<string>;
 }
 
-/** The tasks on an agent that may run beside a successor, and for which another agent has room. None if the agent does not answer. */
+/** The tasks on an agent that may run beside a successor, and that fit on another agent. None if the agent does not answer. */
 export function movableTasks({ slaves = [], frameworks = [] }: MasterState, agent: string): Movable[] {
   if (!slaves.some(({ id, active, deactivated }) => id === agent && (active || deactivated))) return [];
   const placed = frameworks
@@ -40,7 +40,7 @@ export function movableTasks({ slaves = [], frameworks = [] }: MasterState, agen
   return movable;
 }
 
-/** Tasks that must stop first will need their room too, and first replicas matter most. */
+/** Tasks that must stop first will need capacity too, and first replicas matter most. */
 function placeInQueue(task: TaskJson): number {
   return (startsFirst(task) ? 2 : 0) + (parseTaskId(task.id)?.number === 1 ? 0 : 1);
 }

@@ -7,7 +7,7 @@ import { setMoving } from "./moving-mark";
 /**
  * Moves a `START_FIRST` task to another agent. Its current agent gets no tasks meanwhile, or the successor could start there.
  *
- * @param mayBeBlocked whether the successor may need the very service that waits for the room, and cannot become healthy before it
+ * @param mayBeBlocked whether the successor may need the very service that waits for capacity, and cannot become healthy before it
  * @returns false if it stays where it is
  */
 export async function moveAside(

@@ -8,7 +8,7 @@ import { movableTasks } from "./movable";
 import { setMoving } from "./moving-mark";
 
 /**
- * Moves the tasks that may start first and have room elsewhere, and waits for them. Afterwards, the agent's resources are not offered.
+ * Moves the tasks that may start first and fit elsewhere, and waits for them. Afterwards, the agent's resources are not offered.
  *
  * @returns false if one of those tasks has got no healthy successor
  */

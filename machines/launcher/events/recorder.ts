@@ -129,7 +129,7 @@ export class EventRecorder implements Part {
     if (unexplained.length > 0 && !this.isAsking) void this.askWhy(unexplained, now);
   }
 
-  /** Only the launcher that holds a framework gets its updates. */
+  /** Only the launcher that subscribes to a framework gets its updates. */
   private async askWhy(frameworks: readonly string[], noticedAt: number): Promise<void> {
     this.isAsking = true;
     const attempts = new Map(

@@ -4,7 +4,7 @@ import type { View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { leads } from "../model/declared";
 
-/** Asks the launcher that leads. Undefined if that serves no feed, or does not answer. */
+/** Calls the leading launcher. Undefined if that serves no feed, or does not respond. */
 export async function askLeader(host: Host, view: View, question: Question): Promise<Answer | undefined> {
   if (view.leader === undefined) return undefined;
   let answer: Answer | undefined;

@@ -13,7 +13,7 @@ export interface Subscriber extends Hello {
   /** The last versions that it has got and confirmed. */
   sent?: number;
   applied?: number;
-  /** The last answer of a router to `counted`. */
+  /** The last response of a router to `counted`. */
   requests?: RequestCounts;
 }
 
@@ -151,9 +151,9 @@ export class Broadcast implements TopicWriter {
   }
 }
 
-/** Where the launcher's parts put the tables of one topic. All changes of one step reach an agent together. */
+/** Controllers put the tables of one topic here. All changes of one pass reach an agent together. */
 export interface TopicWriter {
-  /** Whether this launcher leads, or an agent follows it. Otherwise a part need not compute its tables. */
+  /** Whether this launcher leads, or an agent follows it. Otherwise a controller need not compute its tables. */
   readonly isWanted: boolean;
   /** The frameworks that are about to end, and must get no new connections. It is the same object until it changes. */
   readonly leaving: ReadonlySet<string>;

@@ -23,7 +23,7 @@ import { type FeedHandlers, FeedServer } from "./server";
 const STANDBY_SEC = 3;
 /** A view that is older than `VIEW_SEC` by this much is not served: the process or the leader hangs. */
 const LATE_SEC = 5;
-/** How long an answer waits for the routers, and how often it checks, in seconds. */
+/** How long a response waits for the routers, and how often it checks, in seconds. */
 const ROUTERS = { limitSec: 1, pauseSec: 0.02 };
 
 export class Feed implements Part, FeedHandlers {
@@ -51,7 +51,7 @@ export class Feed implements Part, FeedHandlers {
     this.issuer = new RoleIssuer(launcher);
   }
 
-  /** Sends the changes, so it must run after the parts that set tables. */
+  /** Sends the changes, so it must run after the controllers that set tables. */
   public step(): undefined {
     const { host, view } = this.launcher;
     // A cluster that this library has not set up has no secret, and no agent that follows.
@@ -87,7 +87,7 @@ export class Feed implements Part, FeedHandlers {
     for (const task of leaving.flatMap((framework) => known.get(framework) ?? [])) departures.begin(task);
     const waitOf = (framework: string): Wait => {
       const task = known.get(framework);
-      // This process may have ended the task since the last question.
+      // This process may have ended the task since the last request.
       return task
         ? departures.waitOf(task)
         : { seconds: 0, coversRouters: departures.hasLeftRouters(framework) };
@@ -95,7 +95,7 @@ export class Feed implements Part, FeedHandlers {
     return { waits: leaving.map(waitOf) };
   }
 
-  /** One answer of the leader may get lost without sending all agents away. */
+  /** One response of the leader may get lost without sending all agents away. */
   private get role(): "leader" | "standby" | undefined {
     const { clock, periods } = this.launcher.host;
     if (this.last === undefined || clock.elapsed() - this.last.at > periods.VIEW_SEC + LATE_SEC)
@@ -118,7 +118,7 @@ export class Feed implements Part, FeedHandlers {
     const { routes } = this.topics;
     const { clock } = this.launcher.host;
     if (routes.subscribers.size === 0) return [];
-    // Each view brings a step, which sends it.
+    // Each view triggers a pass, which sends it.
     await this.launcher.refresh();
     if (!routes.has(REPLICAS)) return [];
     const { version, sentAt, awaited } = routes.awaitConfirmation();

@@ -19,7 +19,7 @@ import { installRoutes, routesFile } from "../routes/service-routes";
 import { serveScales } from "../scaling/commands";
 import { readHandOver } from "./files";
 
-/** The state of a service that a deploy keeps, because it installs the same version after a master was replaced. */
+/** The state of a service that a deploy preserves, because it installs the same version after a master was replaced. */
 export interface Kept extends Pick<HandOver, "pausedAt" | "stoppedFor">, NonNullable<HandOver["service"]> {}
 
 export function serviceHandOver(host: Host, service: Service): HandOver {

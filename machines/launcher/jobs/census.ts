@@ -1,5 +1,5 @@
 /**
- * Asks agents which runs of jobs they have.
+ * Queries the agents for their runs of jobs.
  *
  * A new leader has forgotten all runs that ended before, so all agents are asked once after each election: the census. Until the next
  * one, only that leader's launcher starts runs, and an agent is asked only about its own.

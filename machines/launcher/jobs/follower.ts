@@ -38,7 +38,7 @@ export class Follower {
   /**
    * Updates the records to a new view. It asks the leader first, because that has a run before the agent does.
    *
-   * @param mustAsk whether to ask the leader even if the view shows no change
+   * @param mustAsk whether to query the leader even if the view shows no change
    */
   public async follow(listed: ListedRuns, mustAsk: boolean): Promise<void> {
     const jobs = this.store.all();

@@ -3,7 +3,7 @@
  *
  * - `JOB.json`: its definition, with its spec and its secrets.
  * - `JOB.job`: a `JobRecord`.
- * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
+ * - `JOB.asked`: the time of the last run that a deploy or a person has requested.
  * - `JOB.former`: the hashes that its definition had before it moved, one a line.
  * - `JOB.paused`: no run may start, as while its volumes are restored; see model/stop.ts.
  * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
@@ -37,7 +37,7 @@ const DAMAGED: JobRecord = {
 
 export interface Job extends JobRecord {
   readonly name: string;
-  /** The time of the last run that was asked for, as in the id of a task, or 0. */
+  /** The time of the last requested run, as in the id of a task, or 0. */
   readonly asked: number;
   /** The newest first. */
   readonly runs: readonly Run[];

@@ -1,5 +1,5 @@
 /**
- * Starts the runs of all jobs when they are due, and keeps their records.
+ * The controller of jobs: it starts their runs when they are due, and records them.
  *
  * Every master follows all runs. Only the leading one starts them, and only once the agents have reported what they run: see census.ts.
  */
@@ -115,7 +115,7 @@ export class JobRunner implements Part {
     return this.follower;
   }
 
-  /** Asks about one job after another, because each request starts a process. */
+  /** Queries for one job at a time, because each query starts a process. */
   private askCalendar(jobs: readonly PlannedJob[]): void {
     const job = this.isAskingCalendar
       ? undefined
@@ -132,7 +132,7 @@ export class JobRunner implements Part {
     if (this.isLooking || !(isNew || this.hasNews)) return Infinity;
     const waitSec = this.lookedAt + periods.JOBS_TICK_SEC - clock.elapsed();
     if (waitSec > 0) return Math.max(waitSec, 0.01);
-    // The first run of this process needs such an answer, and should not have to wait for it.
+    // The first run of this process needs such a response, and should not have to wait for it.
     const mustAsk = this.hasNews || follower.heardAt < (this.leadsSince ?? -Infinity) + periods.GAP_SEC;
     this.isLooking = true;
     this.hasNews = false;

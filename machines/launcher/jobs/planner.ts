@@ -6,11 +6,11 @@ import { type Plan, planOf, scheduleBase } from "./plan";
 interface Answer {
   readonly question: string;
   readonly time?: number;
-  /** When to ask again, if the calendar has failed. */
+  /** When to query again, if the calendar has failed. */
   readonly expiresAt: number;
 }
 
-/** Plans jobs, and remembers the last answer of the calendar for each. */
+/** Plans jobs, and caches the last result of the calendar for each. */
 export class Planner {
   private readonly answers = new Map<string, Answer>();
 
@@ -21,7 +21,7 @@ export class Planner {
     return Math.floor(this.host.clock.now());
   }
 
-  /** Whether the calendar must be asked before the plan of a job has its next scheduled run. */
+  /** Whether the calendar must be queried before the plan of a job has its next scheduled run. */
   public lacksAnswer(job: Job): boolean {
     return job.schedule !== undefined && this.answerFor(job) === undefined;
   }

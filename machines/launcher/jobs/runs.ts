@@ -90,7 +90,7 @@ function isNews(run: Run, known: Run): boolean {
 }
 
 /**
- * The runs in an answer to `GET_TASKS`.
+ * The runs in a response to `GET_TASKS`.
  *
  * A master counts a task as killed or lost while its processes may still run, so its own statuses do not count. An agent lists a task as
  * completed once they have ended, with the last state that it has heard of. It reports a task that never reached it as lost, by
@@ -133,7 +133,7 @@ export function oneLine(message = ""): string {
     .slice(0, 500);
 }
 
-/** The state or the result of a run, in words. */
+/** The state or the result of a run, as text. */
 export function describeRun(run: Run): string {
   const { task, state, began, ended } = run;
   if (ended === 0) return `${task.id} is ${state}`;

@@ -5,7 +5,7 @@ import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";
 import { hasSucceeded, isAssumed, lineOf, parseRuns, type Run } from "./runs";
 
-/** The pause between two questions to the other masters under the same leader, in seconds. */
+/** The pause between two queries to the other masters under the same leader, in seconds. */
 const PAUSE_SEC = 30;
 
 /** The file needs no password, so it has only these parts of a message. */
@@ -17,7 +17,7 @@ export interface SharedJob extends Pick<Job, "name" | "hash" | "declaredAt"> {
 }
 
 export class SharedRuns {
-  /** The last question that was answered: when it was sent, by `Clock.elapsed`, and its `subject`. */
+  /** The last completed query: when it was sent, by `Clock.elapsed`, and its `subject`. */
   private asked?: { readonly at: number; readonly subject: string };
   private isAsking = false;
   private additions = 0;
@@ -37,7 +37,7 @@ export class SharedRuns {
     this.additions++;
   }
 
-  /** Asks the others if that is due. The result is undefined if not. */
+  /** Queries the others if that is due. The result is undefined if not. */
   public ask(): Promise<void> | undefined {
     const { host } = this.launcher;
     const [at, { subject }] = [host.clock.elapsed(), this];

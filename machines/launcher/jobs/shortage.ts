@@ -1,4 +1,4 @@
-/** Explains why a job would wait forever. Other runs, and the second task of a replica during an update, free their room by themselves. */
+/** Explains why a job would wait forever. Other runs, and the second task of a replica during an update, free their capacity anyway. */
 import type { TaskInfo } from "../../runtime/model/definition";
 import { type Agent, type View } from "../../runtime/model/view";
 import { inUse, type Service } from "../model/declared";

@@ -1,5 +1,5 @@
 /**
- * The next step for a definition. The texts are reasons, for people.
+ * The next action for a definition. The texts are reasons, for people.
  *
  * - `start`: launch the task
  * - `go`: it runs, and this host manages it

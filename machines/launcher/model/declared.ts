@@ -5,7 +5,7 @@
  * - `TASK.completion`: its last run that has exited with 0, or has failed for good; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
  * - `NAME.paused`: the service was stopped; see stop.ts.
- * - `NAME.served`: the service is no one-time step; see services/served.ts.
+ * - `NAME.served`: the service is no one-off task; see services/served.ts.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.

@@ -35,7 +35,7 @@ export function parseLimitation(text = ""): StatusV1["limitation"] {
 
 export type Status = StatusV1 & { readonly isKilledByAgent?: boolean };
 
-/** The statuses of a task, in which an end for lack of memory has our words as its message. */
+/** The statuses of a task, in which an end for lack of memory has our own message. */
 export function statusesOf({ statuses = [], limits }: TaskV1): readonly Status[] {
   const mayHaveGrown = limits !== undefined && statuses.some(({ state }) => state === "TASK_RUNNING");
   return statuses.map((status) => {

@@ -2,7 +2,7 @@ import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 import type { Decision } from "./decision";
 
-/** The state that the launcher keeps for a definition, for its next process and for reports. A reboot clears it. */
+/** The state that the launcher stores for a definition, for its next process and for reports. A reboot clears it. */
 export interface TaskRecord {
   /** The last one; undefined before the first. */
   readonly decision?: Decision;
@@ -12,7 +12,7 @@ export interface TaskRecord {
   readonly state: string;
   /** The last states, each after its time, and below each its reason and message. */
   readonly history: readonly string[];
-  /** How many of its tries the program itself has ended, unlike a lost agent, a kill or a lack of room. */
+  /** How many of its tries the program itself has ended, unlike a lost agent, a kill or a lack of capacity. */
   readonly ownEnds?: number;
   /** The messages of `mesos-execute`, Mesos and the launcher in the last try. */
   readonly output: readonly string[];
@@ -30,11 +30,11 @@ export interface TaskRecord {
   readonly refusal?: string;
   /** Whether there are no more tries, because Mesos has refused the definition, or by its restart policy. */
   readonly isGivenUp: boolean;
-  /** The next step in restarting the services that follow this task, if this master has started it. */
+  /** The next phase in restarting the services that follow this task, if this master has started it. */
   readonly restarts?: Restarts;
 }
 
-/** First the task must run, then replicas that wait for room may start, and then the frameworks of its followers are ended. */
+/** First the task must run, then replicas that wait for capacity may start, and then the frameworks of its followers are ended. */
 export interface Restarts {
   readonly stage: "starting" | "waiting" | "ending";
   readonly followers: readonly string[];

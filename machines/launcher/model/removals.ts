@@ -1,5 +1,5 @@
 /**
- * The services and jobs that were removed from this master. The folder `removed` has a file `NAME.GENERATION` for each. It holds
+ * The services and jobs that were removed from this master. The folder `removed` has a file `NAME.GENERATION` for each. It has
  * `Removed` as JSON, or nothing if the master did not have the name.
  *
  * An agent that misses a teardown brings its task back. Mesos ends that only if the same process still leads, and has removed fewer than

@@ -2,7 +2,7 @@
  * The services and jobs that may use a volume beside each other. A service's amendment lists those that its stack declares now.
  *
  * A deploy installs the amendments first, and the old versions outlast that: they run until their update, and return if it fails. So
- * `NAME.sharers` keeps the sharers that a deploy has taken away. Each counts only while it lists this service too.
+ * `NAME.sharers` retains the sharers that a deploy has taken away. Each counts only while it lists this service too.
  */
 import { parseJson, type Sharers } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";

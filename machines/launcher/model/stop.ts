@@ -3,7 +3,7 @@ import type { Cause } from "../../protocol/requests/operations";
 import { parseJson } from "../../runtime/model/definition";
 import type { Store } from "../../runtime/system/ports";
 
-/** The extension of that file. Masters store it under this older word. */
+/** The extension of that file. Masters store it under this older name. */
 export const STOPPED_EXTENSION = "paused";
 
 export interface Stop {

@@ -1,4 +1,4 @@
-/** Commands ask for a lease. The requests of deploys, starts and one-off runs hold one by themselves while they run. */
+/** Commands request a lease. The requests of deploys, starts and one-off runs hold one by themselves while they run. */
 import { basename } from "node:path";
 import type { ParamsOf, RequestName } from "../../protocol/requests";
 import type { TaskInfo } from "../../runtime/model/definition";

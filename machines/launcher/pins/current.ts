@@ -25,7 +25,7 @@ export function currentOf(
   return declaredJob(host, name);
 }
 
-/** The pin of the version that this master wants, as a word; undefined if its image is no tag. */
+/** The pin of the version that this master wants, as a token; undefined if its image is no tag. */
 export function currentPinWord(host: Host, name: string): string | undefined {
   const pin = pinOf(host, name, currentOf(host, name)?.definition);
   return pin && pinWord(pin);

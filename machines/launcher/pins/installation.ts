@@ -22,7 +22,7 @@ export function chosenPin(
   const word = pin ?? (own === undefined ? readHandOver(host, name)?.pin : undefined);
   const current = word === undefined ? pinOf(host, name, own?.definition) : parsePin(word, tag);
   const known = [...pulls.map((one) => parsePin(one, tag)), current].find((one) => one?.tag === tag);
-  // Without a current one, the definitions may be damaged, and the stored pin holds.
+  // Without a current one, the definitions may be damaged, and the stored pin applies.
   if (known !== undefined || own === undefined) return known ?? { tag };
   // If the program returns to a tag, the agents' own copies may be older than the image that ran.
   return { tag, digest: readHistory(host, name, tag)[0]?.image.split("@")[1] };

@@ -25,7 +25,7 @@ import {
   writePin,
 } from "./pins";
 
-/** The pause between two questions for a digest doubles up to this, in seconds. */
+/** The pause between two queries for a digest doubles up to this, in seconds. */
 const LONGEST_PAUSE_SEC = 3600;
 
 /** A tag of a service or a job that lacks a digest. */
@@ -35,7 +35,7 @@ interface Unpinned {
   /** Those of its definitions. */
   readonly hashes: ReadonlySet<string | undefined>;
   readonly isFloating: boolean;
-  /** The framework of the start that was asked about last, the time for the next question, and the pause before it. */
+  /** The framework of the last query, the time for the next query, and the pause before it. */
   asked?: { readonly framework: string; readonly nextAt: number; readonly pauseSec: number };
 }
 

@@ -14,7 +14,7 @@ export class Newcomers {
     private readonly changed: () => void,
   ) {}
 
-  /** Asks the leader for the task of a framework, and keeps the answer until a newer view has come. */
+  /** Fetches the task of a framework from the leader, and caches it until a newer view has come. */
   public async ask(framework: string): Promise<void> {
     const { host, view } = this.launcher;
     let isOutdated = false;

@@ -37,7 +37,7 @@ export class RefusalLog {
     this.kept = new Map(readRefusals(launcher.host).map((one) => [keyOf(one), one]));
   }
 
-  /** Asks the agents in the background when it is time. */
+  /** Polls the agents in the background when it is time. */
   public follow(): void {
     const { host } = this.launcher;
     if (host.clock.elapsed() < this.askAt) return;

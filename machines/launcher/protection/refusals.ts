@@ -87,7 +87,7 @@ export function refusalText(refusal: Refusal, policies: Policies): string {
   return `${tried}, which it does not link to${passed}; ${advice}`;
 }
 
-/** The refusals of the last hour, which the launcher's process keeps for `status`. */
+/** The refusals of the last hour, which the launcher's process stores for `status`. */
 export type KeptRefusal = Refusal & { readonly text: string; readonly isDropped: boolean };
 
 export const refusalsFile = ({ paths }: Pick<Host, "paths">): string => `${paths.run}/refusals.json`;

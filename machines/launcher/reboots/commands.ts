@@ -15,7 +15,7 @@ export interface Result {
   readonly code?: number;
 }
 
-/** Takes one step, and answers `follow-reboots` with `reboot ADDRESS BOOT` or `rest SECONDS`. */
+/** Reconciles once, and answers `follow-reboots` with `reboot ADDRESS BOOT` or `rest SECONDS`. */
 export async function step(host: FirstMaster): Promise<Result> {
   const next = await takeStep(host);
   return {
@@ -35,7 +35,7 @@ export function status(host: FirstMaster): Result {
   };
 }
 
-/** Puts off further turns. A machine that has not come back must not keep its owner from replacing it. */
+/** Suspends further reboots. A machine that has not come back must not keep its owner from replacing it. */
 export function hold(host: FirstMaster): Result {
   // An empty file also fits on a full disk.
   host.files.makeFolder(dirname(host.paths.held), 0o755);

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import type { Host, Mesos } from "../../runtime/system/ports";
 
-/** The machine that orders all reboots. So no election can give two machines a turn at once, and nobody reboots while it is down. */
+/** The machine that orders all reboots. So no election can let two machines reboot at once, and nobody reboots while it is down. */
 export interface FirstMaster extends Pick<Host, "clock" | "files" | "processes" | "log"> {
   readonly mesos: Pick<Mesos, "read">;
   readonly paths: RebootPaths;
@@ -13,9 +13,9 @@ export interface FirstMaster extends Pick<Host, "clock" | "files" | "processes" 
 export interface RebootPaths extends Pick<Host["paths"], "run" | "facts" | "routerSettings" | "units"> {
   /** A deploy writes `AGENTS MASTERS HOURS [TIME_ZONE]` here, or removes the file to turn reboots off. */
   readonly plan: string;
-  /** `STEP ADDRESS BOOT NAME [both]` of the machine that has its turn. The time of the file is when that step began. */
+  /** `PHASE ADDRESS BOOT NAME [both]` of the machine with the reboot lock. The file's time is when that phase began. */
   readonly turn: string;
-  /** A folder with a file for each address, which has the time and the outcome of its last turn. */
+  /** A folder with a file for each address, which has the time and the outcome of its last try. */
   readonly tried: string;
   /** Why machines that need a reboot have not got it, as a sentence. */
   readonly waits: string;

@@ -15,7 +15,7 @@ const RENEW_SEC = 1800;
 const NO_LEADER = "no master was leading";
 
 /**
- * An obstacle for all machines. The cheap checks come first.
+ * A blocker for all machines. The cheap checks come first.
  *
  * @param drained the address of an agent whose remaining tasks may be unhealthy, because the drain has cut them off from each other
  */
@@ -77,7 +77,7 @@ function unhealthyReplicas(
 }
 
 /**
- * The obstacle among the tasks, for each address. A job would fail with its agent, and may with the master that started it. A task that
+ * The blocker among the tasks, for each address. A job would fail with its agent, and may with the master that started it. A task that
  * still moves has no healthy successor, which stops all machines.
  */
 export function taskObstacles(

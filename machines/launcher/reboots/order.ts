@@ -1,4 +1,4 @@
-/** Carries out the rules of reboots, one step in each process. All that a later step needs is in files. */
+/** Carries out the rules of reboots, one pass in each process. All that a later pass needs is in files. */
 import type { MasterState } from "../../runtime/model/mesos-json";
 import { readRouterSettings } from "../../runtime/router/routes";
 import type { FirstMaster } from "./first-master";
@@ -29,7 +29,7 @@ import {
   type Turn,
 } from "./turn-rules";
 
-/** The machine that is to reboot now, or else for how long no further step is needed, unless the plan changes. */
+/** The machine that is to reboot now, or else for how long no further pass is needed, unless the plan changes. */
 export type Outcome = { readonly order: Boot } | { readonly restSec: number };
 
 const GO_ON = { restSec: 0 };
@@ -101,7 +101,7 @@ function postpone(host: FirstMaster, waiting: readonly Boot[], ...reasons: strin
   writeLine(host, host.paths.waits, line);
 }
 
-/** The drain takes minutes, so everything is checked again after it. `renew` relies on that: it holds reboots, and then looks for a turn. */
+/** The drain takes minutes, so everything is checked again after it. `renew` relies on that: it suspends reboots, then checks the lock. */
 async function beginTurn(host: FirstMaster, plan: Plan, machine: Boot): Promise<Outcome> {
   const { address } = machine;
   host.log(`${address} has its turn${outageOf(host, machine)}`);
@@ -147,14 +147,14 @@ async function examine(host: FirstMaster, plan: Plan | undefined, turn: Turn): P
   };
 }
 
-/** A deploy writes the plan whenever it has added, replaced or removed a machine. Whether all are there is checked before each turn. */
+/** A deploy writes the plan whenever it has added, replaced or removed a machine. Whether all are there is checked before each reboot. */
 async function hasLeft(host: FirstMaster, plan: Plan | undefined, turn: Turn): Promise<boolean> {
   if (ageOf(host, host.paths.plan) < ageOf(host, host.paths.turn)) return true;
   if (!plan?.isElastic || !isOverdue(turn)) return false;
   return (await checkCluster(host, "gone", turn.name.replace(/\..*/, ""))).holds;
 }
 
-/** Until the agent is in use again, the turn stays, and the next step tries again. */
+/** Until the agent is in use again, the lock stays, and the next pass tries again. */
 async function cancel(host: FirstMaster, machine: Boot, reason: string): Promise<Outcome> {
   writeLine(host, triedFile(host, machine), reason);
   host.log(`${machine.address} does not reboot: ${reason}`);

@@ -46,9 +46,9 @@ export function outageOf(host: FirstMaster, machine: Boot): string {
   return isOnly ? "; all services are down until it is back" : "";
 }
 
-/** Undefined if no machine has its turn. */
+/** Undefined if no machine has the reboot lock. */
 export function readTurn(host: FirstMaster): Turn | undefined {
-  // In this order, because another process may end the turn between the two.
+  // In this order, because another process may release the lock in between.
   const ageSec = ageOf(host, host.paths.turn);
   const [step, address, boot = "", name = "", roles] = readLine(host, host.paths.turn).split(" ");
   return address === undefined

@@ -1,4 +1,4 @@
-/** Questions to the other machines. */
+/** Queries to the other machines. */
 import { MESOS_AGENT_PORT, MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { parseJson } from "../../runtime/model/definition";
 import type { MasterState } from "../../runtime/model/mesos-json";

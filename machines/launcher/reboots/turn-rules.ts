@@ -1,15 +1,15 @@
-/** One machine has its turn at a time: it is drained, gets the order to reboot, and must come back. */
+/** One machine at a time has the reboot lock: it is drained, gets the order to reboot, and must come back. */
 import { endpointOf, hostOf, type MasterState } from "../../runtime/model/mesos-json";
 
 /** How long an order is published, so that a machine that was cut off does not obey it by day. */
 const ORDER_SEC = 120;
-/** A machine that has not begun to reboot by then loses its turn. */
+/** A machine that has not begun to reboot by then loses the lock. */
 const OBEY_SEC = 300;
 /** A machine that takes longer has not come back. */
 const BACK_SEC = 600;
 /** How long a network load balancer may take to use an agent that is back. */
 const BALANCER_SEC = 180;
-/** The least time between two turns of a machine, so that it gets one a night. */
+/** The least time between two tries for a machine, so that it gets one a night. */
 export const AGAIN_SEC = 20 * 3600;
 
 /** A machine between two reboots. */
@@ -19,17 +19,17 @@ export interface Boot {
   readonly boot: string;
   /** Its host name. */
   readonly name: string;
-  /** Set for a master that is an agent too. Its turn records that, as Mesos forgets an agent that reboots. */
+  /** Set for a master that is an agent too. The lock records that, as Mesos forgets an agent that reboots. */
   readonly hasBothRoles?: true;
 }
 
 export interface Turn extends Boot {
   readonly step: "draining" | "ordered" | "back";
-  /** The time since this step began. */
+  /** The time since this phase began. */
   readonly ageSec: number;
 }
 
-/** The state of the machine whose turn it is to reboot, as the first master sees it. */
+/** The state of the machine that has the reboot lock, as the first master sees it. */
 export interface Findings {
   /** The id of its current boot, if it answers. */
   readonly boot?: string;
@@ -43,12 +43,12 @@ export interface Findings {
 
 export type Decision =
   | { readonly action: "order" | "wait" | "await-balancer" }
-  /** `cancel` ends a turn without a reboot. */
+  /** `cancel` releases the lock without a reboot. */
   | { readonly action: "cancel" | "finish"; readonly reason: string };
 
-/** How a turn goes on. */
+/** The next action for the machine that has the lock. */
 export function decideTurn(turn: Turn, found: Findings): Decision {
-  // The process that drains an agent also ends that step.
+  // The process that drains an agent also ends that phase.
   if (turn.step === "draining") return { action: "cancel", reason: "the first master was interrupted" };
   if (found.boot === turn.boot) {
     if (!found.areRebootsOn) return { action: "cancel", reason: "reboots were turned off" };
@@ -69,7 +69,7 @@ export function isOverdue({ ageSec }: Pick<Turn, "ageSec">): boolean {
   return ageSec >= BACK_SEC;
 }
 
-/** The addresses of all machines in the order of their turns: agents that are no masters first, and the leading master last. */
+/** The addresses of all machines in the order of their reboots: agents that are no masters first, and the leading master last. */
 export function orderOfTurns(state: MasterState, masters: readonly string[]): string[] {
   const leader = hostOf(endpointOf(state.leader));
   const agents = activeAgents(state)

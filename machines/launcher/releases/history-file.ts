@@ -13,7 +13,7 @@ import { handOverFile, readHandOver } from "../hand-over/files";
 /** The limits of the releases in a history. */
 export const [MOST_RELEASES, MOST_CHARACTERS] = [1_000, 2_000_000];
 
-/** Number of ancestries that are kept beside those of the live commits. */
+/** Number of ancestries that are retained beside those of the live commits. */
 const RECENT_ANCESTRIES = 20;
 
 /** The content of `live.json`. */

@@ -15,7 +15,7 @@ export function servingPart(launcher: Launcher): Part {
   let awaited: readonly LiveTask[] = [];
   let isWriting = false;
 
-  /** Undefined if it does not serve yet. A one-time step counts once it has completed. */
+  /** Undefined if it does not serve yet. A one-off task counts once it has completed. */
   function startOf({ name, hash }: LiveTask): number | undefined {
     const [now, { CHECKED_SEC, STABLE_SEC }] = [host.clock.now(), host.periods];
     if (launcher.services.get(name)?.installed.some((one) => one.hash === hash && hasCompleted(one)))

@@ -13,7 +13,7 @@ import { readRemoved, type Removed, versionOf } from "../model/removals";
 import { pruneArchives } from "../model/task-files";
 import { isMissed, runsRemoved } from "./rules";
 
-/** The pause between two questions to the other masters under the same leader, in seconds. */
+/** The pause between two queries to the other masters under the same leader, in seconds. */
 const PAUSE_SEC = 30;
 
 /** Tells the other masters what this one has removed, and catches up with the removals that it has missed. */
@@ -98,7 +98,7 @@ export class SharedRemovals implements Part {
     });
   }
 
-  /** This launcher may hold their frameworks, so no other would take them for strays. */
+  /** This launcher may have taken their frameworks over, so no other would take them for strays. */
   private async endTasks(name: string, removed: Removed): Promise<void> {
     const { tasks } = await this.context.launcher.view(0, name);
     const frameworks = tasks.filter((task) => runsRemoved(task, removed)).map(({ framework }) => framework);

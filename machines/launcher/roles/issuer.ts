@@ -1,4 +1,4 @@
-/** Decides which agent gets the credentials of which role. It keeps nothing, so any master can answer. */
+/** Decides which agent gets the credentials of which role. It is stateless, so any master can respond. */
 import { BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
 import { Aws } from "../../runtime/aws/aws";
 import { assumeRole, type RoleAnswer } from "../../runtime/aws/sts";

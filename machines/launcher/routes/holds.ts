@@ -14,7 +14,7 @@ import { inUse } from "../model/declared";
 export class Holds {
   /** By service: the task that has left, and when, by `Clock.elapsed`. */
   private readonly current = new Map<string, { readonly task: Task; readonly at: number }>();
-  /** The frameworks that are about to end, and have been judged. Each gets one hold at most. */
+  /** The frameworks that are about to end, and were evaluated. Each gets one hold at most. */
   private judged: ReadonlySet<string> = new Set();
 
   constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "services">) {}

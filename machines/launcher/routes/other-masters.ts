@@ -2,7 +2,7 @@ import type { Launcher } from "../daemon/part";
 import { otherMasters } from "../daemon/poll";
 import { writeShared } from "./router";
 
-/** Keeps the marks of the other masters in the file `others`. Each is asked separately, because one that is switched off takes seconds. */
+/** Stores the other masters' marks in the file `others`. Each is polled separately, because one that is switched off takes seconds. */
 export class OtherMasters {
   private readonly answers = new Map<string, string>();
   private readonly asking = new Set<string>();
@@ -10,7 +10,7 @@ export class OtherMasters {
 
   constructor(private readonly launcher: Launcher) {}
 
-  /** Asks in the background, unless it has just done so, and writes what has come since the last call. */
+  /** Polls in the background, unless it has just done so, and writes what has come since the last call. */
   public follow(tickSec: number): void {
     const { host } = this.launcher;
     const others = otherMasters(host);

@@ -67,7 +67,7 @@ export class RoutesPublisher implements Part {
     }
   }
 
-  /** The launcher is not notified when the router is installed, changed or removed, so each step checks. */
+  /** The launcher is not notified when the router is installed, changed or removed, so each pass checks. */
   private publish(): PollIntervals | undefined {
     const { host, current } = this;
     const router = installedRouter(host);
@@ -77,7 +77,7 @@ export class RoutesPublisher implements Part {
       return undefined;
     }
     const isSame = current?.secret === router.secret && current.settings === router.settings;
-    // The shared files are gone if the router was removed and installed again since the last step.
+    // The shared files are gone if the router was removed and installed again since the last pass.
     if (!isSame || !host.files.exists(`${host.paths.routes}/marks`)) {
       void this.setUp(router);
       return undefined;

@@ -129,7 +129,7 @@ export function shareRoutes(host: Host): Promise<void> {
   });
 }
 
-/** Removes what the launcher has left for the keeper of certificates and for its own commands. Its process must have stopped. */
+/** Removes what the launcher has left for the certificate controller and for its own commands. Its process must have stopped. */
 export function uninstallRoutes({ files, paths }: Host): void {
   for (const name of ["lag", "names", "leads", "public/traffic-rules"])
     files.remove(`${paths.routes}/${name}`);

@@ -1,4 +1,4 @@
-/** Decides which number of replicas holds: among masters, and after a deploy. */
+/** Decides which number of replicas applies: among masters, and after a deploy. */
 import type { Choice, Scale } from "../../../lib/contracts/scale-format";
 import type { LoadPolicy } from "../../../lib/contracts/task-spec";
 import { secondsOf } from "../../runtime/model/ids";
@@ -22,7 +22,7 @@ export function withChoice({ scale, wanted }: Service, { replicas, at, reason }:
 }
 
 /**
- * The scale after a deploy with `autoscaling`, which keeps the current number.
+ * The scale after a deploy with `autoscaling`, which preserves the current number.
  *
  * @param tasks those of the service, from which a new master learns that number
  */

@@ -7,7 +7,7 @@ import { hasCompleted, inUse, readService, replicaCount, type Service } from "..
 import { applyScale } from "./apply";
 import { withChoice } from "./choices";
 
-/** The pause between two questions to the other masters while this one has no scaled service, in seconds. */
+/** The pause between two queries to the other masters while this one has no scaled service, in seconds. */
 const IDLE_SEC = 60;
 
 /**
@@ -19,7 +19,7 @@ const IDLE_SEC = 60;
 export class Scales implements Part {
   private scaled?: readonly Service[];
   private readonly proposals = new Map<string, Choice>();
-  /** The time of each service's choice at the last step. */
+  /** The time of each service's choice at the last pass. */
   private lastTimes?: ReadonlyMap<string, number | undefined>;
   private readonly poll: Poll;
 

@@ -10,7 +10,7 @@ import { amountOf } from "../model/room";
 import { routersAmong } from "../routes/router";
 import type { Sample } from "./rule";
 
-/** The time that routers get for their answers, in seconds. */
+/** The time that routers get to respond, in seconds. */
 const ROUTERS_SEC = 1;
 
 export interface Reading {

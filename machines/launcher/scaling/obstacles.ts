@@ -41,7 +41,7 @@ function ruleAgainst({ service, replicas, use }: Request): string | undefined {
   return undefined;
 }
 
-/** Places the new replicas, the largest first, in the room that is free once the surplus ones have ended. */
+/** Places the new replicas, the largest first, in the capacity that is free once the surplus ones have ended. */
 function lacksOfRoom(requests: readonly Request[], view: View): string[] {
   const agents = new Map(view.agents.map((agent) => [agent.id, agent]));
   const all = requests.map((request) => ({

@@ -95,14 +95,14 @@ export class Attempt {
       recorder.fail({ ranSec: 0, message });
       return OVER;
     }
-    // Until that task has left the view, it seems to take the room.
+    // Until that task has left the view, it seems to use the capacity.
     for (let polls = 0; polls < SOON.tries; polls++) {
       const { tasks } = await launcher.refresh();
       if (tasks.every(({ framework }) => framework !== result.update.framework)) break;
       await host.clock.sleep(SOON.seconds);
     }
     let after = await this.volumesObstacle(use, SOON.tries);
-    // Another attempt would fill the volumes again, and then find the same obstacle.
+    // Another attempt would fill the volumes again, and then find the same blocker.
     for (let polls = 0; polls < CLEANUP.tries && after?.heldBy === fillId(task); polls++) {
       await host.clock.sleep(CLEANUP.seconds);
       if (!this.isStillWanted()) return this.handleFailedLaunch({ kind: "cancelled" });
@@ -145,7 +145,7 @@ export class Attempt {
       definition,
       task,
       leader,
-      // Other tasks may have taken the room while this one waited for its turn.
+      // Other tasks may have taken the capacity while this one was queued.
       isStillWanted: () => this.isStillWanted() && (hasProcess || fits(launcher, task)),
       line: (text) => {
         hasProcess = true;
@@ -184,7 +184,7 @@ export class Attempt {
   }
 }
 
-/** Whether an agent has room for a task. Without room, `mesos-execute` would keep all other tasks from starting until its time is over. */
+/** Whether an agent has capacity for a task. If none has, `mesos-execute` would block all other starts until it times out. */
 export function fits({ host, view }: Launcher, task: Installed): boolean {
   const resources = needsOf(host, task);
   return view.agents.some((agent) => hasRoom(agent, resources));

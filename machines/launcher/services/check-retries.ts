@@ -49,7 +49,7 @@ export function withRetries({ files, paths }: Store, definition: TaskInfo): Task
   const check: Check = definition.health_check ?? {};
   const { timeout_seconds: limit, command } = check;
   if (retries === undefined || limit === undefined || command?.arguments === undefined) return definition;
-  // Each answer of the leader has this text for each task, so comments and indentation are left out.
+  // Each response of the leader has this text for each task, so comments and indentation are left out.
   const script = files.read(`${paths.root}/lib/count-failures`)?.replace(/^\s*(#.*\n)?/gm, "");
   if (!script) return definition;
   const words = [

@@ -11,7 +11,7 @@ export class Endings {
   private readonly doomed = new Map<string, string>();
   /** When tasks that do not run yet were first seen, by `Clock.elapsed`. */
   private startingSince = new Map<string, number>();
-  /** The frameworks that were to end at the last step. */
+  /** The frameworks that were to end at the last pass. */
   private chosen = new Set<string>();
 
   constructor(
@@ -30,7 +30,7 @@ export class Endings {
   }
 
   /**
-   * Ends the tasks that the rules have chosen, at this step or before.
+   * Ends the tasks that the rules have chosen, in this pass or before.
    *
    * @param tasks all of this host's services
    * @returns the seconds until the next task can be ended

@@ -6,7 +6,7 @@ import type { Restarts } from "../model/record";
 
 export interface RestartFacts {
   readonly tasks: readonly Task[];
-  /** Whether replicas wait for room. They would take that of the restarted tasks, which might then fit nowhere. */
+  /** Whether replicas wait for capacity. They would take that of the restarted tasks, which might then fit nowhere. */
   readonly lacksRoom: boolean;
   readonly now: number;
   readonly periods: Periods;

@@ -27,7 +27,7 @@ export interface ReconcileContext {
   readonly mayLackCompletions?: boolean;
   /** Whether this host has yet to ask the other masters for the numbers of replicas. */
   readonly mayLackScales?: boolean;
-  /** The services with a replica that waits for room or for its volumes. */
+  /** The services with a replica that waits for capacity or for its volumes. */
   readonly blocked?: ReadonlySet<string>;
   readonly now: number;
   readonly periods: Periods;
@@ -40,7 +40,7 @@ export interface Ending {
 
 export interface Plan {
   readonly decisions: Map<Installed, Decision>;
-  /** The wanted definitions whose turn in an update has not come. */
+  /** The wanted definitions that an update has not reached yet. */
   readonly queued: Installed[];
   readonly endings: Ending[];
   /** Definitions that this host no longer needs. */
@@ -230,7 +230,7 @@ function isBetter(one: Task, other: Task): boolean {
   );
 }
 
-/** The first rule that applies decides. Until its turn in an update has come, a replica is restarted with its earlier definition. */
+/** The first rule that applies decides. Until an update reaches a replica, that is restarted with its earlier definition. */
 function decide(
   definition: Installed,
   replica: Replica,

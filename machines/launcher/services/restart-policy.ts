@@ -21,7 +21,7 @@ export interface Exit extends Pick<Update, "state" | "reason" | "message"> {
   readonly ranSec: number;
   /** The greatest number of restarts after failures. */
   readonly limit: number;
-  /** Whether it may be a one-time step. A failure is final then, unless something else has killed it. */
+  /** Whether it may be a one-off task. A failure is final then, unless something else has killed it. */
   readonly mayBeStep?: boolean;
   /** Whether it is the new version in an update. That keeps the longer pauses, in which a deploy decides on its rollback. */
   readonly isOnTrial: boolean;

@@ -1,4 +1,4 @@
-/** Only one agent can run a task with volumes. These rules decide which other tasks must leave it the room there. */
+/** Only one agent can run a task with volumes. These rules decide which other tasks must leave it capacity there. */
 import type { Agent } from "../../runtime/model/view";
 import type { Installed } from "../model/declared";
 import { hasRoom } from "../model/room";
@@ -7,9 +7,9 @@ import { hasRoom } from "../model/room";
 export type Demand = Pick<Installed, "replica" | "resources">;
 
 /**
- * The replica whose room a task would take, because it fits nowhere else.
+ * The replica whose capacity a task would take, because it fits nowhere else.
  *
- * @param absent the replicas with volumes that should run and do not. One that does not fit its agent keeps no room.
+ * @param absent the replicas with volumes that should run and do not. One that does not fit its agent reserves nothing.
  * @param pending other tasks that are being started, on whichever agent
  */
 export function keptFrom(
@@ -26,7 +26,7 @@ export function keptFrom(
 }
 
 /**
- * The next task that must move, so that a replica fits on the agent of its volumes. None unless enough of them have room elsewhere.
+ * The next task that must move, so that a replica fits on the agent of its volumes. None unless enough of them fit elsewhere.
  *
  * @param movable the tasks on that agent, beginning with those whose move does least harm
  */
@@ -50,7 +50,7 @@ export function nextToMove<T extends Demand>(
   return undefined;
 }
 
-/** An agent without the room that it keeps for these replicas. */
+/** An agent without the capacity reserved for these replicas. */
 export function keeping(agent: Agent, absent: readonly Demand[]): Agent {
   return absent.reduce((rest, one) => (hasRoom(rest, one.resources) ? using(rest, [one]) : rest), agent);
 }

@@ -1,4 +1,4 @@
-/** A Compose service without ports or a restart policy may be a server or a one-time step. Each master tells them apart by its tasks. */
+/** A Compose service without ports or a restart policy may be a server or a one-off task. Each master tells them apart by its tasks. */
 import type { Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { hasCompleted, servedFile, type Service } from "../model/declared";
@@ -21,7 +21,7 @@ export function markServed(host: Host, service: Service, tasks: readonly Task[])
     else files.remove(servedFile(host, name));
     return true;
   } catch {
-    // A full disk must not stop the step that restarts tasks. The next one tries again.
+    // A full disk must not stop the pass that restarts tasks. The next one tries again.
     return false;
   }
 }

@@ -32,7 +32,7 @@ const CHANGING_VIEW_SEC = 1;
 const SERVES_NOTHING =
   "the new version has exited with 0, so nothing would serve its routes or published ports; keep it in the foreground, or remove those";
 
-/** Keeps the services running: it applies the rules of restart-and-update-rules.ts at each step, and carries out what they decide. */
+/** The controller of services: it reconciles the wanted replicas with Mesos' tasks, by the rules of restart-and-update-rules.ts. */
 export class ServiceRunner implements Part {
   private readonly slots = new Map<string, Slot>();
   private readonly starts = new Map<string, Start>();

@@ -12,7 +12,7 @@ const NO_ROOM = "no sufficient offer: no agent has room for it";
 /** The most seconds until an agent is asked again whether the volumes are free. */
 const VOLUMES_SEC = 1;
 
-/** The state that the process keeps for one installed definition between steps. Times are by `Clock.elapsed`. */
+/** The state of one installed definition that lasts from one pass to the next. Times are by `Clock.elapsed`. */
 export class Slot {
   public readonly recorder: Recorder;
   /** Whether the rules want its task started, whatever the last try has shown. */
@@ -49,15 +49,15 @@ export class Slot {
     return restOf(this.recorder.record, clock.now(), periods);
   }
 
-  /** Whether only a lack of room, or another user of its volumes, keeps it from starting. */
+  /** Whether only a lack of capacity, or another user of its volumes, keeps it from starting. */
   public get isBlocked(): boolean {
     return this.mayStart && (this.obstacle !== undefined || this.lacksRoom);
   }
 
   /**
-   * Applies the decision of a step.
+   * Applies the decision of a pass.
    *
-   * @param first a replica that lacks room and goes before this one
+   * @param first a replica that lacks capacity and goes before this one
    * @returns in how many seconds a try may begin
    */
   public decide(decision: Decision, first: string | undefined): number {

@@ -13,12 +13,12 @@ type Movable = Installed & { readonly task: Task };
 const hasHome = ({ resources }: Installed): boolean => volumeResources(resources).length > 0;
 
 /**
- * Keeps room for the services with volumes, by room-rules.ts. `mesos-execute` takes any offer, so a task that fits elsewhere may still
- * start in that room. It is then moved, if its amendment allows that.
+ * Reserves capacity for the services with volumes, by room-rules.ts. `mesos-execute` takes any offer, so a task that fits elsewhere
+ * may still take it. That task is then moved, if its amendment allows that.
  */
 export class VolumeRoom {
   private absent: readonly Demand[] = [];
-  /** Since when each replica has lacked room, by `Clock.elapsed`. */
+  /** Since when each replica has lacked capacity, by `Clock.elapsed`. */
   private crampedSince = new Map<string, number>();
   private isBusy = false;
 
@@ -27,7 +27,7 @@ export class VolumeRoom {
     private readonly context: Context,
   ) {}
 
-  /** Finds the replicas for which room is kept. Call it at each step, before the other methods. */
+  /** Finds the replicas that need reserved capacity. Call it in each pass, before the other methods. */
   public survey(): void {
     const { view, services, leads } = this.launcher;
     const running = new Set(view.tasks.filter(({ isLive }) => isLive).map(({ replica }) => replica));
@@ -39,7 +39,7 @@ export class VolumeRoom {
   }
 
   /**
-   * The replica for which a task must leave the room.
+   * The replica for which a task must leave the capacity free.
    *
    * @param pending lists the tasks that are being started
    */
@@ -49,7 +49,7 @@ export class VolumeRoom {
     return keptFrom(task, this.launcher.view.agents, this.absent, others);
   }
 
-  /** Moves one task at a time out of the way of these, which would start now if they had room. */
+  /** Moves one task at a time out of the way of these, which would start now if they had capacity. */
   public makeRoom(cramped: readonly Installed[]): void {
     const { clock, periods, files, paths } = this.context;
     const { agents } = this.launcher.view;
@@ -57,7 +57,7 @@ export class VolumeRoom {
     this.crampedSince = new Map(own.map(({ id }) => [id, this.crampedSince.get(id) ?? now]));
     for (const one of own) {
       if (this.isBusy || now - (this.crampedSince.get(one.id) ?? now) < periods.OFFER_SEC) continue;
-      // A drain needs the free room itself. And an interrupted move is undone only on clusters that we have set up.
+      // A drain needs the free capacity itself. And an interrupted move is undone only on clusters that we have set up.
       if (agents.some((agent) => agent.isReachable && !agent.isActive) || !files.exists(paths.facts)) return;
       const volumes = volumeResources(one.resources);
       const home = agents.find((agent) => agent.isActive && volumes.every((name) => name in agent.resources));

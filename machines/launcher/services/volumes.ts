@@ -14,7 +14,7 @@ import { isRival, type VolumeUse } from "../model/volume-use";
 /** The reason why a task cannot have its volumes. */
 export interface Obstacle {
   readonly why: string;
-  /** Id of the task that still holds them, if that is the reason. */
+  /** Id of the task that still uses them, if that is the reason. */
   readonly heldBy?: string;
 }
 
@@ -40,7 +40,7 @@ export async function volumesObstacle(
   return user === undefined ? undefined : { why: notEnded(user), heldBy: user };
 }
 
-/** The message for volumes that another task still holds. */
+/** The message for volumes that another task still uses. */
 export function notEnded(task: string): string {
   return `${task} has not ended, and may still use its volumes`;
 }

@@ -32,7 +32,7 @@ export interface LargeFiles {
   rename(from: string, to: string): void;
   /** Sets the time of a file's last change, in seconds since 1970. */
   touch(path: string, time: number): void;
-  /** The room on a folder's disk, without that which only root may use. */
+  /** The free space on a folder's disk, without that which only root may use. */
   freeMiB(folder: string): number;
   /** Undefined if there is no such file. */
   stat(path: string): { readonly bytes: number; readonly changedAt: number } | undefined;

@@ -10,7 +10,7 @@ import type { TopicWriter } from "../feed/broadcast";
 import { routerSecret, writeShared } from "../routes/router";
 import { addRules, readRules, rulesFile } from "./rules-file";
 
-/** The pause between two questions to the other masters, in seconds. A command reaches all that answer anyway. */
+/** The pause between two queries to the other masters, in seconds. A command reaches all that answer anyway. */
 const ASK_SEC = 10;
 
 const SHARED = "traffic-rules";
@@ -66,7 +66,7 @@ export class TrafficRules implements Part {
     const rules = texts.flatMap(
       (text = "") => parseJson<TrafficRule[]>(decrypt(secret, Buffer.from(text, "base64"))) ?? [],
     );
-    // The poll has its answer only after this function.
+    // The poll has its response only after this function.
     if ((await addRules(host, rules)) || !this.poll.isCurrent)
       host.clock.after(0, () => this.launcher.wake());
   }

@@ -9,7 +9,7 @@ import { behind } from "../commands/routes/await-routes";
 import { routerSecret } from "../routes/router";
 import { addRules, readRules } from "./rules-file";
 
-/** How long the routers may take to confirm, and the pause between two questions, in seconds. */
+/** How long the routers may take to confirm, and the pause between two queries, in seconds. */
 const [CONFIRM_SEC, PAUSE_SEC] = [15, 0.25];
 
 const isHosted = (): boolean => true;

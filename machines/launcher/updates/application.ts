@@ -73,7 +73,7 @@ export function beginDeploy(
   });
 }
 
-/** Leaves the wait for a service's health to later steps. Terraform counts it as deployed, so the masters must undo and repeat it. */
+/** Leaves the wait for a service's health to later provisioners. Terraform counts it as deployed, so masters must undo and repeat it. */
 export function deferWait(host: Host, application: string, name: string, limitSec: number): Promise<void> {
   return changingApplication(host, application, async () => {
     const whole = readApplication(host, application);
@@ -110,7 +110,7 @@ export function requireNotUndone(host: Host, name: string): void {
 /**
  * Forgets the previous versions, with their secrets.
  *
- * @throws Failure if the masters have undone an update while no step was waiting for it
+ * @throws Failure if the masters have undone an update while no provisioner was waiting for it
  */
 export function endDeploy(host: Host, application: string): Promise<void> {
   return changingApplication(host, application, async () => {
@@ -147,7 +147,7 @@ export function undoDeploy(
         ? `${failed} cannot roll back`
         : (commonObstacle(context, whole, failed) ?? (await startObstacle(context, whole, failed)));
     if (common === undefined) writeApplication(context, application, { ...whole, failed });
-    // An update that the masters have repeated has no other step that would undo it.
+    // An update that the masters have repeated has no other provisioner that would undo it.
     const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
     const others = Object.keys(whole.versions).filter((name) => name !== failed || !isLeft);
     const returns = others.map((name) =>

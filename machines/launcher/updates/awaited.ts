@@ -13,7 +13,7 @@ import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions } from "./service";
 import { hasRunFor, imageCheckText, SLOW_SEC, slowStarter, unhealthyWriter } from "./slow-start";
 
-/** A view may show the room as taken before it shows the task that has taken it. */
+/** A view may show capacity as taken before it shows the task that has taken it. */
 const CRAMPED_SEC = 3;
 
 /** Ends a wait before the service runs. Any other `Failure` counts as `failed`. */
@@ -109,7 +109,7 @@ export class AwaitedUpdate {
     );
   }
 
-  /** Ends the outgoing services if one of these replicas has lacked room for a while. The other masters follow that removal. */
+  /** Ends the outgoing services if one of these replicas has lacked capacity for a while. The other masters follow that removal. */
   public async makeRoom({ agents }: View, absent: readonly Wanted[]): Promise<void> {
     const { host } = this;
     if (this.wait.generation === undefined || outgoingServices(host).length === 0) return;
@@ -123,7 +123,7 @@ export class AwaitedUpdate {
     await endOutgoing(host);
   }
 
-  /** No later step could undo an upload. */
+  /** No later provisioner could undo an upload. */
   private hasNewUploads(): boolean {
     if (!this.update?.hasServed) return false;
     const [definition] = wantedDefinitions(this.host, this.service);

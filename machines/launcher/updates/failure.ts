@@ -1,4 +1,4 @@
-/** Handles a failed update. The master that has seen it gives a verdict, and the others follow that. */
+/** Handles a failed update. The master that has seen it decides, and the others follow that decision. */
 import type { Aftermath, FailureReport, Verdict } from "../../protocol/requests/deploys";
 import { changing, type Context } from "../commands/command";
 import { noteFailure } from "../commands/images/note-failure";
@@ -18,7 +18,7 @@ export interface FailedUpdate {
   readonly name: string;
   readonly generation: number;
   readonly reason: string;
-  /** Whether a deploy gets the verdict. */
+  /** Whether a deploy gets the decision. */
   readonly hasDeploy?: boolean;
 }
 
@@ -58,7 +58,7 @@ async function judgeService(context: Context, failed: FailedUpdate): Promise<Ver
   return { ...common, kind: "returns", version };
 }
 
-/** Follows the verdict of any master, this one included. A job or an installation that has failed has none. */
+/** Follows the decision of any master, this one included. A job or an installation that has failed has none. */
 export async function followFailure(
   context: Context,
   { name, application, verdict }: FailureReport,

@@ -16,7 +16,7 @@ import { readDefinition, type Service } from "../model/declared";
 import type { Start } from "../pins/pins";
 import { currentUpdate, writesToVolume } from "./service";
 
-/** The longest pause between two questions to an agent, in seconds. */
+/** The longest pause between two queries to an agent, in seconds. */
 const ASK_SEC = 2;
 
 interface Result {

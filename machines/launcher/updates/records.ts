@@ -50,7 +50,7 @@ export interface ApplicationUpdate extends Omit<ApplicationDeploy, "name"> {
   readonly jobs: readonly string[];
   /** The services that deploys have added since then. */
   readonly added?: readonly string[];
-  /** The services whose resources have waited only for their start, each with its time limit. Later steps wait for their health. */
+  /** The services whose resources have waited only for their start, each with its time limit. Later provisioners wait for their health. */
   readonly deferred?: Readonly<Record<string, number | undefined>>;
   /** The service or job whose failure has rolled it back. */
   readonly failed?: string;
@@ -83,7 +83,7 @@ export function writeApplication({ files, paths }: Store, name: string, update: 
   files.write(`${paths.root}/updates/${name}`, `${JSON.stringify(update)}\n`);
 }
 
-/** Seconds for which a mark holds. Its wait may have been killed. */
+/** Seconds for which a mark is valid. Its wait may have been killed. */
 const AWAITED_SEC = 10;
 
 export const awaitedFile = ({ paths }: Store, name: string): string => `${paths.run}/${name}.awaited`;

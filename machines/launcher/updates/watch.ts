@@ -34,7 +34,7 @@ interface Watched extends Pick<ServiceUpdate, "generation" | "limitSec" | "gives
   isBusy?: boolean;
 }
 
-/** Finds the failure of an update for which no deploy waits. The leader judges it, and the others follow when they see its tasks. */
+/** Finds the failure of an update for which no deploy waits. The leader evaluates it, and the others follow when they see its tasks. */
 export class UpdateWatch implements Part {
   private readonly watched = new Map<string, Watched>();
 

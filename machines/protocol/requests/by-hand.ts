@@ -27,7 +27,7 @@ export interface ByHandRequests {
   scale: { params: { numbers: ReplicaNumbers; time: number; by?: Signature }; result: undefined };
   /**
    * Gives a service or a job another version of its image, and leaves all else as declared. A service is updated replica by replica; one
-   * that is stopped gets the image all the same. An image from a folder holds until a deploy installs the definition again, and a digest
+   * that is stopped gets the image all the same. An image from a folder stays until a deploy installs the definition again, and a digest
    * of a tag until the next pull.
    */
   "set-image": {
@@ -59,6 +59,7 @@ export interface ScaleCheck {
   /** For this change, in seconds since 1970. It is later than all changes that the master knows of. */
   readonly time: number;
   readonly services: readonly CheckedService[];
+  /** The blockers, each a sentence with its fix. */
   readonly obstacles: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The requests of provisioners. Each master keeps the definitions on its own, so most go to all of them. All are safe to repeat. */
+/** The requests of provisioners. Each master stores the definitions on its own, so most go to all of them. All are safe to repeat. */
 import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { ApplicationDeploy, DeployOptions, ServiceOptions } from "../../../lib/contracts/deploy-options";
 import type { Kind, Owner } from "../../../lib/contracts/owner";
@@ -7,38 +7,38 @@ import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import type { None } from "./messages";
 import type { ServiceWait, WaitEvent, WaitResult } from "./waits";
 
-/** The requests that a deploy's steps send to each master. */
+/** The requests that a deploy's provisioners send to each master. */
 export interface DeployRequests {
   /** Logs the agents that lack the present format. If no other one could run tasks, the result says so. */
   "check-agents": { params: None; result: { readonly refusal?: string } };
-  /** Keeps the aliases of these applications. Those of others stay, as other stacks may have them. */
+  /** Stores the aliases of these applications. Those of others stay, as other stacks may have them. */
   "declare-aliases": { params: { readonly aliases: Readonly<Record<string, string[]>> }; result: undefined };
   /** Closes the links that a stack's deploy has removed. It comes last, when no replica of an earlier version needs them. */
   "drop-former-links": { params: { readonly owner?: Owner }; result: undefined };
 
   /**
-   * Comes before each step. In an application, it begins the deploy unless that has begun, and repeats the updates that an earlier one
-   * has undone. The last step has no name.
+   * Each provisioner sends it first. In an application, it begins the deploy unless that has begun, and repeats the updates that an
+   * earlier one has undone. The last provisioner has no name.
    */
   "begin-provisioner": {
     params: {
       readonly name?: string;
       readonly application?: ApplicationDeploy;
-      /** Whether the step installs a service, which needs a generation. */
+      /** Whether the provisioner installs a service, which needs a generation. */
       readonly isService?: boolean;
       readonly by?: Signature;
     };
     result: Beginning;
   };
-  /** The generation for the next change of a service. Take the largest answer, so that no wrong clock puts changes in the wrong order. */
+  /** The generation for the next change of a service. Take the largest result, so that no wrong clock puts changes in the wrong order. */
   "next-generation": { params: { readonly name: string }; result: number };
-  /** Stores secrets in memory for the next installation. The step that has them can do no more, as Terraform hides its output. */
+  /** Stores secrets in memory for the next installation. Their provisioner can do no more, as Terraform hides its output. */
   "stage-secrets": {
     params: {
       readonly name: string;
       readonly owner?: Owner;
       readonly secrets: Secrets;
-      /** A piece of the JSON of further `Secrets`, which are too large for one step. It ends that text, until the next piece. */
+      /** A piece of the JSON of further `Secrets`, which are too large for one provisioner. It ends that text, until the next piece. */
       readonly piece?: { readonly offset: number; readonly text: string };
     };
     result: undefined;
@@ -64,9 +64,9 @@ export interface DeployRequests {
     params: { readonly name: string; readonly generation: number };
     result: Version | undefined;
   };
-  /** A step has failed. The master follows the verdict, and decides which other services of the application roll back. */
+  /** A provisioner has failed. The master follows the decision, and chooses which other services of the application roll back. */
   "report-failure": { params: FailureReport; result: Aftermath };
-  /** Leaves the wait for a service's health to later steps. */
+  /** Leaves the wait for a service's health to later provisioners. */
   "defer-wait": { params: ServiceWait & { readonly application: string }; result: undefined };
   /** Completes the update of an application. With `only`, it checks those services, and the update goes on. */
   "end-update": {
@@ -112,9 +112,9 @@ export interface RemovalResult {
   readonly keptFor?: { readonly stack: string; readonly isDeployed: boolean };
 }
 
-/** The facts that a step needs before it installs anything. */
+/** The facts that a provisioner needs before it installs anything. */
 export interface Beginning {
-  /** The services of the application for whose health no step has waited yet. */
+  /** The services of the application for whose health no provisioner has waited yet. */
   readonly pending: readonly PendingService[];
   readonly generation?: number;
   /** The digest of the task's tag on this master. A deploy passes the newest one to all masters. */
@@ -124,7 +124,7 @@ export interface Beginning {
 
 /** A service whose health is still in doubt. */
 export interface PendingService extends ServiceWait {
-  /** Whether the masters have repeated its update, or its own step has waited only for its start. */
+  /** Whether the masters have repeated its update, or its own provisioner has waited only for its start. */
   readonly why: "repeated" | "deferred";
 }
 
@@ -154,9 +154,9 @@ export interface JobOptions extends DeployOptions {
   readonly clock?: number;
 }
 
-/** The wait of a deploy, which may end in a verdict. */
+/** The wait of a deploy, which may end in a decision about a rollback. */
 export interface UpdateWait extends ServiceWait {
-  /** The one that the step has installed; by default, the wanted one. */
+  /** The one that the provisioner has installed; by default, the wanted one. */
   readonly generation?: number;
   /** Whether other services wait only for its start, and may be needed for its health. */
   readonly isStartEnough?: boolean;
@@ -189,12 +189,12 @@ export interface Fate extends ServiceWait {
   readonly obstacle?: string;
 }
 
-/** Tells each master of a failure, so that all act on the same verdict. */
+/** Tells each master of a failure, so that all act on the same decision. */
 export interface FailureReport {
   /** The service or the job. */
   readonly name: string;
   readonly application?: Pick<ApplicationDeploy, "name" | "deploy">;
-  /** Only the wait for a service has one. */
+  /** The decision about a rollback. Only the wait for a service has one. */
   readonly verdict?: Verdict;
 }
 

@@ -31,7 +31,7 @@ export interface Operation extends Cause {
   readonly volumes?: readonly string[];
 }
 
-/** Has the id of the operation that runs Terraform, so that its steps do not wait for it. */
+/** Has the id of the operation that runs Terraform, so that its provisioners do not wait for it. */
 export const OPERATION_VARIABLE = "CDKTF_MESOS_OPERATION";
 
 /** The request by which a command holds a lease. */

@@ -3,7 +3,7 @@ import type { OneOffRequest } from "../one-off-format";
 
 /** Both take the lock that the launcher needs for each start. */
 export interface RunOnceRequests {
-  /** Runs a task until it ends, or the request is cancelled. It fails if no master leads, or no agent has room. */
+  /** Runs a task until it ends, or the request is cancelled. It fails if no master leads, or no agent has capacity. */
   "run-once": { params: RunOnce; event: RunEvent; result: RunEnding };
   /** Suspends this master's starts of tasks until it is cancelled, for at most 30 seconds. */
   "suspend-starts": { params: Record<string, never>; event: "suspended"; result: undefined };

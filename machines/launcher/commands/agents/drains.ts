@@ -46,7 +46,7 @@ function hasNightlyTurn({ files, paths }: Context, address: string): boolean {
   return files.read(paths.rebootTurn)?.startsWith(`draining ${address} `) ?? false;
 }
 
-/** No machine may reboot for updates while a task has no healthy successor. `order-reboots` cancels the turn if this command fails. */
+/** No machine may reboot for updates while a task has no healthy successor. `order-reboots` cancels the reboot if this command fails. */
 async function requireSuccessors(context: Context, address: string, haveMoved: boolean): Promise<void> {
   const { tasks } = await context.launcher.view(0);
   if (!haveMoved || tasks.some((task) => task.isLive && task.isMoving))

@@ -14,7 +14,7 @@ import { addVersions, formatVersions, readVersions, repositoryOf } from "./versi
 
 const REGISTRY = `${FOLDER_REGISTRY}/`;
 const IMAGE = "cdktf-mesos\\.local/[a-z0-9-]+:[0-9a-f]+";
-/** Time for which the last version is kept although no task names it: its deploy may have failed before the first task. */
+/** Time for which the last version is retained although no task names it: its deploy may have failed before the first task. */
 const UNUSED_SEC = 30 * 86400;
 
 /** Receives a layer, which is too large for a request, or removes all images. */
@@ -32,7 +32,7 @@ export function keepImages(large: LargeFiles): Command {
   };
 }
 
-/** Keeps the images that deploys have built. */
+/** Stores the images that deploys have built. */
 export function imageStoreHandlers(large: LargeFiles): Handlers<ImageStoreRequests> {
   const withStore = <Params, Result>(
     run: (context: Context, store: ImageStore, params: Params) => Promise<Result>,

@@ -20,7 +20,7 @@ export async function runInstalled(
   if (code !== 0) throw new Failure(stderr === "" ? `${name} has failed with ${code}` : "", code);
 }
 
-/** Removes the images that this master keeps for agents, if it has any. */
+/** Removes the images that this master stores for agents, if it has any. */
 export async function removeImageStore(context: Context): Promise<void> {
   if (context.files.exists(`${context.paths.root}/images`))
     await runInstalled(context, "keep-images", "remove", FORMAT_OPTION);

@@ -133,7 +133,7 @@ async function startOfSchedule(
 
 /**
  * The time of the deploy, by this master's clock. The generation is that time by the clock of the computer that deploys: a
- * fast one would hold runs back, and a slow one would make a run seem missed.
+ * fast one would delay runs, and a slow one would make a run seem missed.
  */
 function timeOfDeploy({ clock }: Host, generation: string, options: JobOptions): number {
   const now = Math.floor(clock.now());

@@ -28,7 +28,7 @@ export async function shortages(context: Context, { job, beside }: Choice): Prom
   const waiting = jobs.filter(({ needs }) => !agents.some((agent) => hasRoom(agent, needs)));
   if (leader === undefined || waiting.length === 0) return [];
   const view = await launcher.view(AGE_SEC);
-  // An agent that a new leader does not know yet may have room.
+  // An agent that a new leader does not know yet may have capacity.
   if (view.leader?.lacking !== 0) return [];
   const occupied = occupiedAgents(view, [...readServices(context).values()]);
   const shared = occupied.filter(({ replicas }) => replicas.some(({ service }) => service === beside));

@@ -14,7 +14,7 @@ import {
 import { amountOf } from "../../model/room";
 import { isOfVolume } from "../../model/volume-use";
 
-/** It reserves the least that Mesos offers, so that it fits into a full cluster, and leaves a crashing service its room. */
+/** It reserves the least that Mesos offers, so that it fits into a full cluster, and a crashing service can restart. */
 const RESERVED = { cpus: 0.01, mem: 32 };
 
 /** The least amount that Mesos counts. */
@@ -22,7 +22,7 @@ export const LITTLE = 0.001;
 
 export interface OneOffPlan {
   readonly id: string;
-  /** How many words of the service's `command` are its entrypoint. */
+  /** How many arguments of the service's `command` are its entrypoint. */
   readonly entrypointWords: number;
   /** The resources of the volumes that it must not write to. */
   readonly readOnly: readonly string[];

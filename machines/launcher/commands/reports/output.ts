@@ -103,7 +103,7 @@ export class TaskOutput {
     }
   }
 
-  /** Prints the complete lines of a text, and keeps the rest. */
+  /** Prints the complete lines of a text, and buffers the rest. */
   private printText(output: Followed, text: string): void {
     const lines = (output.unfinished + text).split("\n");
     output.unfinished = lines.pop() ?? "";

@@ -4,7 +4,7 @@ import type { Periods } from "../../../runtime/model/periods";
 import { isSettled, type Task, type View } from "../../../runtime/model/view";
 import type { Wanted } from "../../model/declared";
 
-/** The state of a replica, with the words that follow its name. */
+/** The state of a replica, with the text that follows its name. */
 export interface Standing {
   readonly state: ReplicaState;
   readonly text: string;

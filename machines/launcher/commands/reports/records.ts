@@ -1,4 +1,4 @@
-/** The requests for the records that a launcher keeps of its own work. */
+/** The requests for the records that a launcher stores of its own work. */
 import { type Handler, requireCount } from "../../api/handler";
 import { EventReader } from "../../events/event-files";
 import { readLaggards } from "../../feed/laggards";

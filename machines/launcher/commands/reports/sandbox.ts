@@ -94,7 +94,7 @@ export class SandboxFile {
   }
 }
 
-/** The beginning of a small file that the agent's programs keep in the sandbox of a run. Undefined if it is missing, or the agent does not answer. */
+/** The beginning of a small file that the agent's programs write to a run's sandbox. Undefined if it is missing, or the agent is silent. */
 export async function readNote(
   { mesos }: Host,
   { agents }: View,

@@ -37,7 +37,7 @@ export const statusRequest: Handler<"status"> = {
   },
 };
 
-/** Prints the answer to that request, for people and their scripts. */
+/** Prints the response to that request, for people and their scripts. */
 export const status: Command = {
   usage: "[--must-answer]",
   accepts: () => true,

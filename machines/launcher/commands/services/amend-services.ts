@@ -54,7 +54,7 @@ export const amendServices: Command = {
     await context.launcher.reload(ALL_POLICIES);
     await serveAddresses(context);
     await serveCompletions(context, stack);
-    // Such a program has no last step, which would end the services that a failed deploy has left.
+    // Such a program has no last provisioner, which would end the services that a failed deploy has left.
     const hasLastStep = stack.some((name) => readAmendment(context, name)?.policy?.keepsFormer);
     if (owner !== undefined && !hasLastStep) await endOutgoing(context, owner);
   },

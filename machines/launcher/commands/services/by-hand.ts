@@ -71,7 +71,7 @@ export const startService: Handler<"start"> = {
           ...scale,
           ...choiceOf(service, scale.declared, context.clock.now(), "it was started by hand"),
         });
-      // Commands such as `restore` stop a service and start it again. That must not repeat a step that has failed.
+      // Commands such as `restore` stop a service and start it again. That must not repeat a failed one-off task.
       await startTasks(context, name, tasks, isRestart || !service.isStopped);
       return undefined;
     });

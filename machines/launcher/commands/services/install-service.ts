@@ -147,7 +147,7 @@ function keepCompletions(context: Context, { wanted }: Service, desired: readonl
   }
 }
 
-/** Keeps the version that an update replaces, for a rollback and for the history of images. */
+/** Retains the version that an update replaces, for a rollback and for the history of images. */
 async function keepOldVersion(
   context: Context,
   service: Service,

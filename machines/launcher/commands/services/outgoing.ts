@@ -1,6 +1,6 @@
 /**
  * A service that a deploy removes while it adds another one may only have been renamed. It is then outgoing: it serves until that deploy
- * has succeeded, or until its room is needed. `outgoing/NAME` marks it, for as long as no stack claims it again.
+ * has succeeded, or until its capacity is needed. `outgoing/NAME` marks it, for as long as no stack claims it again.
  */
 import type { Owner } from "../../../../lib/contracts/owner";
 import type { Host } from "../../../runtime/system/ports";

@@ -15,7 +15,7 @@ import { readUpdate } from "../../updates/records";
 import { definitionFile, previousFile, unstartedFile } from "./service-files";
 
 /**
- * Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began. One that was
+ * Retains the wanted version before the next one is installed, unless none of its replicas served when the deploy began. One that was
  * stopped by hand is taken to work, unless it gains a volume.
  *
  * @param hashes those of the next version's replicas

@@ -136,7 +136,7 @@ function servingIn({ agents }: View): (task: Task) => boolean {
 }
 
 /**
- * Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not hold them back.
+ * Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not delay them.
  *
  * @param retries whether that includes those that have failed for good
  */
