@@ -31,7 +31,7 @@ const STEP_SOURCES = [
   "cli/migration/old-records.ts",
   "cli/migration/old-removals.ts",
 ];
-/** The scripts that the steps run or send, each made of these files. */
+/** The scripts that the provisioners run or send, each made of these files. */
 const STEP_SCRIPTS = {
   "close-logins": ["client/cluster/bin/close-logins"],
   "keep-state": ["client/cluster/bin/keep-state"],

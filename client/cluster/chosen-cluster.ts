@@ -56,7 +56,7 @@ export function deployedProject(): DeployedProject {
   return { folder, stack: stackOf(folder), cluster };
 }
 
-/** The same after a synth, for a command that acts on what the program declares. If the masters keep copies, its `cluster` takes the lock until the exit. */
+/** The same after a synth, for a command that acts on what the program declares. If the masters store states, its `cluster` takes the lock until the exit. */
 export function synthesizedProject(
   options: SynthOptions & VariableOptions & { readonly dryRun?: boolean },
 ): DeployedProject {
@@ -106,7 +106,7 @@ function withEnvironment(message: string): string {
   return `${message}\nTo run such a command for ${chosen}, put ${ENVIRONMENT_VARIABLE}=${chosen} before it.`;
 }
 
-/** The message of a command's error. If a service is unknown, it also asks the cluster for its jobs, and names them. */
+/** The message of a command's error. If a service is unknown, it also queries the cluster's jobs, and names them. */
 export async function messageOf(error: unknown): Promise<string> {
   if (!(error instanceof UnknownService))
     return withEnvironment(error instanceof Error ? error.message : String(error));

@@ -1,4 +1,4 @@
-/** The guard against a deploy after which a task would lack its data, or could not read it. Our plans and the steps of an apply call it. */
+/** The guard against a deploy after which a task would lack its data, or could not read it. Our plans and the provisioners call it. */
 import { basename } from "node:path";
 import { IMAGE_VOLUMES_PATH } from "../../lib/contracts/definition-format";
 import {

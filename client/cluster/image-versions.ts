@@ -62,7 +62,7 @@ function digestsIn(answers: readonly KnownImages[]): Map<string, string> {
   return new Map(answers.flatMap(({ digests = {} }) => Object.entries(digests)));
 }
 
-/** Combines the answers of the masters. Where they differ, the newest fact counts. */
+/** Combines the masters' responses. Where they differ, the newest fact counts. */
 export function readImages(answers: readonly KnownImages[]): FolderImage[] {
   const users = new Map<string, ImageUser>();
   const generations = new Map<string, string | undefined>();

@@ -20,7 +20,7 @@ const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
 
 const LOG = "sudo journalctl -u mesos-launcher";
 
-/** Asks the masters in turn. The leading one knows best; if none leads, any that answers will do. */
+/** Queries one master at a time. It prefers the leader's response; if none leads, any will do. */
 export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   let known: KnownJobs | undefined;
   for (const master of cluster.masters) {

@@ -11,7 +11,7 @@ import { newSignature } from "./releases/checkout";
 /** After this silence, a master takes this computer for gone. A killed command loses its lease at once, with its connection. */
 const SILENCE_SEC = 90;
 
-/** The pause before a master that has lost the lease, or was not reached, is asked again. */
+/** The delay before another request to a master that has lost the lease, or was not reached. */
 const RETRY_MS = 5_000;
 
 export interface Intent extends Pick<Operation, "kind" | "names" | "volumes"> {

@@ -1,4 +1,4 @@
-/** The digests at which services and jobs keep their tags. */
+/** The digests to which the tags of services and jobs are pinned. */
 import { PINS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
 import { type ListedPin, pinWord } from "../../machines/protocol/pin-format";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -36,7 +36,7 @@ export async function withPins<T>(pins: readonly Pin[], work: () => Promise<T>):
   return withPinWords(words, work);
 }
 
-/** The same with the words of the pins, by the names of their tasks. */
+/** The same with the pins as text, by the names of their tasks. */
 export async function withPinWords<T>(
   words: ReadonlyMap<string, readonly string[]>,
   work: () => Promise<T>,

@@ -25,7 +25,7 @@ export async function restartReplicas(
   await startService(cluster, service, true);
   for (const replica of new Set(tasks.map(replicaName))) {
     const own = tasks.filter((one) => replicaName(one) === replica);
-    // It has just started. To end it now would run a one-time step twice.
+    // It has just started. To end it now would run a one-off task twice.
     const hadFailed = own.every((one) => one.unit === "failed" && one.mesos.length === 0);
     const isComplete = (all: readonly ReplicaStatus[]) =>
       all.some((one) => replicaName(one) === replica && hasCompleted(one));

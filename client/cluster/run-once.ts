@@ -9,7 +9,7 @@ import { Session } from "./launcher/session";
 /** After this silence, the master takes this computer for gone, and ends a container that has a service's volumes. */
 const SILENCE_SEC = 60;
 
-/** The leading master, whose tasks take turns at the offers. During an election, any will do. */
+/** The leading master, whose tasks queue for the offers. During an election, any will do. */
 export async function launchingMaster(cluster: DeployedCluster): Promise<string> {
   const answers = await mastersOf(cluster).each("is-leading", {});
   const found = answers.find(({ result }) => result) ?? answers.find(({ error }) => error === undefined);

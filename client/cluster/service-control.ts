@@ -20,7 +20,7 @@ export async function startService(
 }
 
 /**
- * Waits until all replicas of a service are healthy, and shows their steps. The exit code is 1 if they are not healthy
+ * Waits until all replicas of a service are healthy, and shows their phases. The exit code is 1 if they are not healthy
  * in time.
  *
  * @throws Error if that cannot be found out

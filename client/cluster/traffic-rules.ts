@@ -11,13 +11,13 @@ import { mastersOf } from "./launcher";
 /** `status` lists this many blocks. */
 const SHOWN_BLOCKS = 5;
 
-/** What the masters that answer have on record. */
+/** The rules on the masters that respond. */
 export interface KnownRules {
   /** By the masters' clocks, in seconds since 1970. */
   readonly now: number;
   /** Also those that have ended, and those of other environments. */
   readonly all: readonly TrafficRule[];
-  /** Those that hold for the command's environment. */
+  /** Those that apply to the command's environment. */
   readonly current: readonly TrafficRule[];
   /** The published TCP ports that a load balancer or a trusted proxy may be in front of. */
   readonly proxiedPorts: readonly number[];
@@ -44,7 +44,7 @@ export function blockScope({ scope }: DeployedCluster): string | undefined {
   return scope?.chosen === PRODUCTION ? undefined : scope?.chosen;
 }
 
-/** A rule that holds, in a sentence. */
+/** A rule in force, in a sentence. */
 export function ruleText({
   kind,
   target,

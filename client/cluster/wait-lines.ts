@@ -1,7 +1,7 @@
 /** Plain words for the events of the launcher's waits. */
 import type { ReplicaState, RunEvent, WaitEvent } from "../../machines/protocol/requests/waits";
 
-/** Without a step, a replica runs or waits for others. */
+/** The phase to show for each state. In other states, a replica runs or waits for others. */
 export const REPLICA_STEPS: Readonly<Partial<Record<ReplicaState, string>>> = {
   absent: "starting",
   starting: "starting",
@@ -26,7 +26,7 @@ const RUN_STATES: Readonly<Record<string, string>> = {
 
 /** Returns a function that gives the line for each event of one wait, if it needs one. The command reports a success itself. */
 export function waitLines(): (event: WaitEvent) => string | undefined {
-  /** The last step of each replica that has had one. */
+  /** The last phase of each replica that has had one. */
   const steps = new Map<string, string>();
   return (event) => {
     if (event.kind === "stable" || event.kind === "routed") return undefined;

@@ -10,7 +10,7 @@ import { expandHome, type Key, PUBLIC_KEY, textOf } from "./read-key";
 /** Time limit for an agent's list of keys, in milliseconds. A password manager may wait until it is unlocked. */
 const TIME_LIMIT_MS = 60_000;
 
-/** Lists the sockets of the user's agents for the steps, one a line. */
+/** Lists the sockets of the user's agents for the provisioners, one a line. */
 export const USER_AGENTS_VARIABLE = "CDKTF_MESOS_USER_AGENTS";
 
 /** Has the socket of the agent that our commands give to Terraform, if they know that it has only the keys of the stack. */

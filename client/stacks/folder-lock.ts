@@ -88,7 +88,7 @@ function hold(output: string, holder: Omit<Holder, "started">): () => void {
   return () => fs.rmSync(file, { force: true });
 }
 
-/** The other processes that hold a folder. It removes the files of those that have ended. */
+/** The other processes that lock a folder. It removes the files of those that have ended. */
 function otherHolders(output: string): Holder[] {
   const files = fs.readdirSync(output).filter((name) => name.startsWith(PREFIX));
   return files.flatMap((name) => {

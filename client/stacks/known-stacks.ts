@@ -1,5 +1,5 @@
 /**
- * A stack may leave the program, so we keep a record of each, which also outlives a `cdktf synth`, and the folder of one
+ * A stack may leave the program, so we store a record of each, which also outlives a `cdktf synth`, and the folder of one
  * that has left, so that it can still be destroyed.
  */
 import * as fs from "node:fs";

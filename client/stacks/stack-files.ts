@@ -110,7 +110,7 @@ export function readStacksAround(folder: string): Map<string, Template> {
   return new Map(namesIn(all).map((name) => [name, readStack(path.join(all, name))]));
 }
 
-/** Writes changed stacks back. Each file is replaced in one step, because another Terraform may be reading it. */
+/** Writes changed stacks back. Each file is replaced atomically, because another Terraform may be reading it. */
 export function writeStacksAround(folder: string, stacks: ReadonlyMap<string, Template>): void {
   for (const [name, template] of stacks) {
     const file = path.join(path.dirname(folder), name, STACK_FILE);

@@ -83,19 +83,19 @@ export function provisionersIn(block: Block | undefined, type: "file" | "local-e
   return blocksOf(block?.provisioner).flatMap((one) => blocksOf(one[type]));
 }
 
-/** Our steps in the block of a resource. The texts in their inputs are templates. */
+/** Our provisioners in the block of a resource. The texts in their inputs are templates. */
 export function stepsIn(block: Block | undefined): Step[] {
   return provisionersIn(block, "local-exec").flatMap(({ environment }) =>
     blocksOf(environment).flatMap((one) => stepIn(one, "template") ?? []),
   );
 }
 
-/** Our steps in all resources of a stack. */
+/** Our provisioners in all resources of a stack. */
 export function allStepsOf(template: Template): Step[] {
   return allResourcesOf(template).flatMap(({ args }) => stepsIn(args));
 }
 
-/** The input of the first step with one of these names in the block of a resource. */
+/** The input of the first provisioner with one of these names in the block of a resource. */
 export function stepInput<Name extends StepName>(
   block: Block | undefined,
   ...names: Name[]
@@ -104,7 +104,7 @@ export function stepInput<Name extends StepName>(
     StepInputs[Name] | undefined;
 }
 
-/** Changes some fields in the input of each step with one of these names. */
+/** Changes some fields in the input of each provisioner with one of these names. */
 export function changeSteps<Name extends StepName>(
   block: Block | undefined,
   names: readonly Name[],

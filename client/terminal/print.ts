@@ -15,7 +15,7 @@ export function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-/** Prints a step or a hint to standard error, and ends the line. */
+/** Prints progress or a hint to standard error, and ends the line. */
 export function progress(text: string): void {
   process.stderr.write(`${text}\n`);
 }

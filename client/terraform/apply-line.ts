@@ -45,7 +45,7 @@ export function applyLine(line: string): ApplyLine | undefined {
   return { address, kind: text.startsWith("Provisioning with ") ? "script" : "note" };
 }
 
-/** The event of a step in such a line, if it has one. */
+/** The event of a provisioner in such a line, if it has one. */
 export function stepEventIn(line: string): StepEvent | undefined {
   const parsed = applyLine(line);
   return parsed?.kind === "event" ? parsed.event : undefined;

@@ -24,7 +24,7 @@ export interface AgentOptions {
 
 /**
  * Environment with an agent that has the keys of a stack, and no others, unless Terraform can read them all. It also lists the user's own
- * agents for the steps, because only the state names the key of a host that is being removed.
+ * agents for the provisioners, because only the state names the key of a host that is being removed.
  *
  * @throws Error with the fix, if a key is in no agent and cannot be unlocked
  */
@@ -44,7 +44,7 @@ export async function agentEnvironment(
     else if (needsAgent(key) && !destroys) throw new Error(notHeld(key));
   }
   if (held.length === 0) return own;
-  // A path that only Terraform knows may mean any key. The steps then refuse an agent with keys that their cluster does not use.
+  // A path that only Terraform knows may mean any key. Provisioners then refuse an agent with keys that their cluster does not use.
   const others = keys.length < files.length ? keysIn(process.env.SSH_AUTH_SOCK) : [];
   const socket = await startRelay([...held, ...others]);
   return { ...own, SSH_AUTH_SOCK: socket, ...(others.length === 0 && { [STACK_AGENT_VARIABLE]: socket }) };

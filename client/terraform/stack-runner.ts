@@ -72,7 +72,7 @@ const PARALLELISM = { least: 40, most: 128 };
 
 const PLAIN = ["-input=false", "-no-color"];
 
-/** The last `init` that was begun. They take turns, because a plugin cache is not safe for several at once. */
+/** The last `init` that was begun. One runs at a time, because a plugin cache is not safe for several at once. */
 let lastInit: Promise<unknown> = Promise.resolve();
 
 /**

@@ -51,7 +51,7 @@ export class StateStore {
     return states;
   }
 
-  /** Lists the workspaces; undefined if the backend has room for only one state. */
+  /** Lists the workspaces; undefined if the backend supports only one state. */
   public async workspaces(): Promise<string[] | undefined> {
     const run = await this.attempt(["workspace", "list"]);
     if (run.errors.join(" ").includes("workspaces not supported")) return undefined;

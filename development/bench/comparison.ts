@@ -5,7 +5,7 @@ import { medianOf } from "./median";
 export type Medians = ReadonlyMap<string, Measurement>;
 
 /**
- * Measures programs in turn, A B C A B C, so that a slow moment of the machine affects all of them alike. An extra round
+ * Measures programs alternately, A B C A B C, so that a slow moment of the machine affects all of them alike. An extra round
  * comes first and does not count: it fills the caches of disk and compiler.
  */
 export async function compare(programs: readonly Program[], rounds: number): Promise<Medians> {

@@ -9,7 +9,7 @@ export interface Verdict {
 
 /** Results of one part of the benchmark. */
 export interface Findings {
-  /** Results for the manual beside the verdicts, as Markdown. */
+  /** Results for the manual beside those of the goals, as Markdown. */
   readonly text?: string;
   /** Further figures, which are printed but not written into the manual. */
   readonly details?: string;
@@ -28,7 +28,7 @@ export function atMost(goal: number, what: string, value: number): Verdict {
   return { goal: `at most ${goal} ${what}`, reached: figure(value), met: value <= goal };
 }
 
-/** The verdicts as a Markdown table. */
+/** The goals' results as a Markdown table. */
 export function verdictTable(list: readonly Verdict[]): string {
   return markdownTable(
     ["goal", "reached", "met"],

@@ -58,7 +58,7 @@ function manyWays() {
   return { few: way(10, 128), many: way(100, 128), waves: way(100, 10) };
 }
 
-/** Measures the ways in turn, A B A B, so that a slow moment of the machine affects all alike. Returns the median of each. */
+/** Measures the ways alternately, A B A B, so that a slow moment of the machine affects all alike. Returns the median of each. */
 async function launchInTurn(ways: readonly LaunchWay[], rounds: number): Promise<Map<string, LaunchRun>> {
   const runs = new Map(ways.map(({ name }): [string, LaunchRun[]] => [name, []]));
   for (let round = 0; round < rounds; round++) {

@@ -2,7 +2,7 @@ import type { SockShopService } from "../../lib/sock-shop/services";
 
 type Linked = Pick<SockShopService, "name" | "links" | "dataPath">;
 
-/** Names in the longest chain of services, each of which starts after the one before it. To fill a volume is a step too. */
+/** Names in the longest chain of services, each of which starts after the one before it. Filling a volume counts as one too. */
 export function longestChain(services: readonly Linked[]): string[] {
   const byName = new Map(services.map((service) => [service.name, service]));
   return longest(services.map((service) => chainTo(service, byName))).map(({ name }) => name);

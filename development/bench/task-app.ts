@@ -16,7 +16,7 @@ function main(count: number): void {
     masters: [{ host: "192.0.2.1", instanceId: "i-1" }],
     masterUrl: "zk://10.0.0.4:2181/mesos",
     ssh: { privateKeyFile: "~/.ssh/key.pem" },
-    // one more, because an update needs room for another replica
+    // one more, because an update needs capacity for another replica
     agentCount: Math.ceil(count / TASKS_AN_AGENT) + 1,
     agentResources: { cpus: 2, memoryMiB: 6144 },
   });

@@ -9,7 +9,7 @@ import type { Step } from "./stage";
 /** The ignored folder with the log and Jest's JSON of each step. */
 export const LAST_RUN = ".ci/last-run";
 
-/** Node's arguments. With more room for young objects, a synth collects garbage less often. */
+/** Node's arguments. With more memory for young objects, a synth collects garbage less often. */
 export const JEST = ["--max-semi-space-size=64", "node_modules/jest/bin/jest.js"];
 
 /** Runs `$1`, and writes its processor time to the file `$2`. */

@@ -9,7 +9,7 @@ import type { Step } from "./stage";
 export interface RunOptions extends StepOptions {
   readonly cores: number;
   readonly stagesAtOnce: number;
-  /** Resolves once these cores have had room for another step for a while, counted from the call. */
+  /** Resolves once these cores have had capacity for another step for a while, counted from the call. */
   readonly untilIdle: (cores: number, signal: AbortSignal) => Promise<void>;
   /** The time limit of each stage. */
   readonly stageSeconds: number;

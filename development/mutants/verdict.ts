@@ -11,7 +11,7 @@ export interface Verdict {
 }
 
 /**
- * Judges the mutants of one file. One that no test reaches, or that could not be run, counts as a survivor.
+ * Evaluates the mutants of one file. One that no test reaches, or that could not be run, counts as a survivor.
  *
  * @param source the text of that file
  */

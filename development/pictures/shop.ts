@@ -9,7 +9,7 @@ import { record, saveAnimation, saveStill } from "./terminal";
 
 const REPOSITORY = join(__dirname, "../..");
 
-/** The progress once three services run, while the others are at different steps. */
+/** The progress once three services run, while the others are in different phases. */
 const SOME_RUN = /(?: s {2}running\r.*){3}/s;
 
 /** Records a deploy of Sock Shop in a rehearsal, and then a load test and its status. */

@@ -24,7 +24,7 @@ export interface ObjectPlan {
   readonly refusals: readonly Refusal[];
 }
 
-/** The real or the simulated AWS provider. It is only asked, and creates nothing. */
+/** The real or the simulated AWS provider. It is only queried, and creates nothing. */
 export interface AskedAws {
   /** Schema of a type; undefined if the provider has no such type. */
   block(kind: Kind, type: string): Block | undefined;
@@ -38,7 +38,7 @@ export interface AskedAws {
   plan(type: string, prior: Fields | null, proposed: Fields, config: Fields): Promise<ObjectPlan>;
 }
 
-/** A provider's verdict on a configuration, or on a change of it. */
+/** A provider's decision on a configuration, or on a change of it. */
 export type Verdict = "refused" | "accepted" | "unchanged" | "updated" | "replaced";
 
 /** Validates a configuration with Terraform and this provider, without asking AWS. */

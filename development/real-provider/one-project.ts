@@ -50,7 +50,7 @@ export function writeBackend(folder: string, url: string): void {
   writeFileSync(join(folder, "backend.tf.json"), JSON.stringify({ terraform: { backend } }));
 }
 
-/** The stack without its backend, and without all steps that would log in to machines. */
+/** The stack without its backend, and without all provisioners that would log in to machines. */
 export function withoutLogins({ resource = {}, ...template }: Template): object {
   const resources = Object.entries(resource).map(([type, ofType]) => [
     type,

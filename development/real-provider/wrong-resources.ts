@@ -181,7 +181,7 @@ function casesOf(kind: Kind, cases: Readonly<Record<string, readonly Case[]>>): 
   );
 }
 
-/** Wrong resources, with the verdict of the real provider. CI asks both providers about each. */
+/** Wrong resources, with the decision of the real provider. CI asks both providers about each. */
 export const WRONG_RESOURCES: readonly WrongResource[] = [
   ...casesOf("resource", RESOURCES),
   ...casesOf("data", DATA_SOURCES),

@@ -5,11 +5,11 @@ import type { LabMachine } from "./machine";
 export interface BootVerdict {
   /** Errors of cloud-init; empty if it succeeded. */
   readonly errors: readonly string[];
-  /** The node's own verdict; undefined if it wrote none. */
+  /** The result of the node's own checks; undefined if it wrote none. */
   readonly node: NodeVerdict | undefined;
 }
 
-/** The verdict that a node's boot script writes. */
+/** The result that a node's boot script writes. */
 export interface NodeVerdict {
   readonly ok: boolean;
   readonly checks: readonly NodeCheck[];
@@ -22,7 +22,7 @@ export interface NodeCheck {
   readonly detail: string;
 }
 
-/** Name, address and boot verdict of a machine; the verdict is undefined until its boot has ended. */
+/** Name, address and boot result of a machine; the result is undefined until its boot has ended. */
 export interface NamedVerdict {
   readonly name: string;
   readonly address: string;
@@ -52,7 +52,7 @@ export function isHealthy({ errors, node }: BootVerdict): boolean {
   return errors.length === 0 && node?.ok === true;
 }
 
-/** Verdicts for people to read: a table, and all errors. */
+/** Boot results for people to read: a table, and all errors. */
 export function verdictLines(verdicts: readonly NamedVerdict[]): string[] {
   if (verdicts.length === 0) return [];
   const rows = verdicts.map(({ name, address, verdict }) => [name, address, ...words(verdict)]);

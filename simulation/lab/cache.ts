@@ -41,7 +41,7 @@ const PROGRESS = /^(?:I: (?<step>.*?)(?:\.\.\.)?|(?<fetched>Fetched .*))$/;
  * Builds the tree and the repository if the cache lacks them. A change in their sources, such as a list of packages, builds them
  * again. The variable LAB_JQ may name a folder with a jq that machines install instead of Debian's.
  *
- * @param print takes a line for each step
+ * @param print takes a line for each phase
  * @throws Error with the last lines of a build that failed
  */
 export async function prepareCache(

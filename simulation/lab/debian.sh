@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What the lab knows of Debian, to be sourced: where this machine gets its packages from.
+# Finds the Debian mirrors from which this machine gets its packages. Sourced.
 
 # Machines boot the release in LAB_RELEASE. Images of tasks are always made of the default one.
 readonly DEBIAN_RELEASE=${LAB_RELEASE:-bookworm}

@@ -99,7 +99,7 @@ export function missingPackages({ find }: Pick<HostFacts, "find">, programs = PR
     .map(([, name]) => name);
 }
 
-/** Labs that start at once take turns, because apt does not wait for the lock of its lists. */
+/** Labs install one at a time, because apt does not wait for the lock of its lists. */
 function apt(...args: string[]): void {
   const command = ["apt-get", "-o", "DPkg::Lock::Timeout=300", ...args];
   const { status, stderr } = spawnSync("flock", ["--close", "/var/lib/apt", ...command], {

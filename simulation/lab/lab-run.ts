@@ -54,14 +54,14 @@ export class LabRun {
     this.settings = readCdktfJson(project.project).context?.hosts === undefined ? counts : {};
   }
 
-  /** Runs all steps, and returns whether they succeeded. */
+  /** Runs all phases, and returns whether they succeeded. */
   public async play(): Promise<boolean> {
     const { keep, print } = this.options;
     print(
       "A boot lab: the real Terraform, cloud-init, systemd, sshd and apt on machines of this host, no cloud and no cost.",
     );
     const deployed = await this.change("deploy");
-    // after a failure, the verdicts show how far each machine got
+    // after a failure, the boot results show how far each machine got
     const verdicts = await this.verdicts(deployed ? stretched(BOOT_TIMEOUT_MS) : 0);
     verdictLines(verdicts).forEach(print);
     const healthy = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));

@@ -119,7 +119,7 @@ mount_overlay() {
   mount -t overlay -o "lowerdir=${MACHINE_IMAGE:+$MACHINE_IMAGE/upper:}$TREE,upperdir=$1/upper,workdir=$1/work" overlay "$2"
 }
 
-# Lends the machine programs of the host: Node.js, and those for the images of Prometheus, whose packages would start services there.
+# Shares host programs with the machine: Node.js, and those for the images of Prometheus, whose packages would start services there.
 lend_programs() {
   local program
   # The last is the folder with the templates of Debian's Alertmanager.

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { pauseAfter } from "../aws/account/eventually";
 
-/** The shortest pause between two looks, each of which may start many processes. */
+/** The shortest pause between two polls, each of which may start many processes. */
 const LOOK_AGAIN_MS = 100;
 
 let slowdown = 1;

@@ -7,12 +7,12 @@ export interface Step {
   readonly effects: readonly ClusterEffect[];
 }
 
-/** A step that requires no action. */
+/** A transition that requires no action. */
 export function still(state: ClusterState): Step {
   return { state, effects: [] };
 }
 
-/** Two steps in a row. */
+/** Two transitions in a row. */
 export function then(step: Step, next: (state: ClusterState) => Step): Step {
   const { state, effects } = next(step.state);
   return { state, effects: [...step.effects, ...effects] };

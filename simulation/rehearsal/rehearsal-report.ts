@@ -5,7 +5,7 @@ import { cdktfVersion } from "../../client/stacks/cdktf-cli";
 import type { MachineSummary } from "./index";
 import type { ServiceStatus } from "./service-status";
 
-/** One step of a rehearsal. */
+/** One phase of a rehearsal. `--json` calls it a step. */
 export interface RehearsalStep {
   readonly step: string;
   readonly seconds: number;
@@ -21,7 +21,7 @@ export interface RehearsedService extends ServiceStatus {
 
 /** Results of a rehearsal for programs, as `--json` prints them. */
 export interface RehearsalReport {
-  /** Whether every step had the expected result, every service ran and nothing is left. */
+  /** Whether every phase had the expected result, every service ran and nothing is left. */
   readonly success: boolean;
   /** Name of the fault that was rehearsed. */
   readonly fault?: string;

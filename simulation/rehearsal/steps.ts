@@ -19,7 +19,7 @@ import { routerAdvice } from "./router/advice";
 import { PublishedPorts } from "./router/published-ports";
 import { openFront } from "./front";
 
-/** Options for the steps of a rehearsal. */
+/** Options for the phases of a rehearsal. */
 export interface PlayOptions extends DisplayOptions {
   /** The rehearsal's folder. */
   readonly directory: string;
@@ -44,7 +44,7 @@ export class Play {
   public machines: readonly MachineSummary[] = [];
   /** Resources still in a state after all was destroyed. */
   public stillInState: readonly string[] = [];
-  /** Holders of its machines' namespaces, collected at the end of each step. */
+  /** Holders of its machines' namespaces, collected at the end of each phase. */
   public readonly namespaceHolders = new Set<string>();
   private readonly secondsToRunning = new Map<string, number>();
 
@@ -54,7 +54,7 @@ export class Play {
     private readonly interrupt: Interrupt,
   ) {}
 
-  /** Runs the steps. Returns false if an interrupt or a step with an unexpected result has stopped them early. */
+  /** Runs the phases. Returns false if an interrupt or a phase with an unexpected result has stopped them early. */
   public async run(): Promise<boolean> {
     const { print } = this.options;
     for (const [step, play] of this.plot()) {

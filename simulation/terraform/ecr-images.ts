@@ -2,7 +2,7 @@ import { FOLDER_REGISTRY } from "../../lib/contracts/image-build";
 import { changeSteps, resourcesOf, stepsIn, type Template } from "../../client/stacks/template";
 
 /**
- * Lets the masters keep the images that a stack would push to Amazon ECR, because the simulated AWS has no registry. The repositories
+ * Lets the masters store the images that a stack would push to Amazon ECR, because the simulated AWS has no registry. The repositories
  * and the agents' rights are still created.
  *
  * @param stack is changed

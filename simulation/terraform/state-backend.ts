@@ -5,7 +5,7 @@ import type { Block, Template } from "../../client/stacks/template";
 export type Stacks = ReadonlyMap<string, Template>;
 
 /**
- * Makes stacks keep their states in files of the rehearsal and read each other's there, so that the state of a real
+ * Makes stacks store their states in files of the rehearsal and read each other's there, so that the state of a real
  * deployment is neither read nor written.
  *
  * @param project folder of the rehearsed project

@@ -13,7 +13,7 @@ export const HAS_LAUNCHER = `[ -d ${LAUNCHER_DIRECTORY} ] || [ -e /etc/systemd/s
 const NO_ENTRY_POINT = 127;
 
 /**
- * @param root the launcher's folder, as a word for the shell
+ * @param root the launcher's folder, quoted for the shell
  * @param options `isLight` lets the launcher's process answer. Provisioners set it, because many of them run at once
  */
 export function apiCommand(root: string, { isLight = false } = {}): string {

@@ -32,7 +32,7 @@ export function forgetSessions(): void {
 }
 
 /**
- * Asks the first master that answers.
+ * Sends a request to the first master that responds.
  *
  * @throws NotDeployed with the fix, if that master has no launcher
  * @throws LauncherError

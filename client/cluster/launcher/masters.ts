@@ -5,7 +5,7 @@ import { LauncherError, type Listeners } from "./session";
 /** Sends a request to the launcher of one master. @throws LauncherError */
 export type Ask = <Name extends RequestName>(host: string, ...call: Call<Name>) => Promise<ResultOf<Name>>;
 
-/** The answer of one master. */
+/** The response of one master. */
 export type Answer<Result> =
   | { readonly host: string; readonly result: Result; readonly error?: undefined }
   | { readonly host: string; readonly result?: undefined; readonly error: LauncherError };
@@ -16,9 +16,9 @@ export type Call<Name extends RequestName> = [
   listeners?: Listeners<Name>,
 ];
 
-/** The launchers of a cluster. Each master keeps the definitions on its own, so a change goes to all, and a question to any. */
+/** The launchers of a cluster. Each master stores the definitions on its own, so a change goes to all, and a query to any. */
 export class Masters {
-  /** Once they have accepted a change, a failed question must not read as if nothing had happened. */
+  /** Once they have accepted a change, a failed query must not read as if nothing had happened. */
   private hasChanged = false;
 
   constructor(
@@ -27,9 +27,9 @@ export class Masters {
   ) {}
 
   /**
-   * Asks the first master that can be reached. If the connection is lost, it asks the next one.
+   * Sends to the first master that can be reached, and to the next if the connection is lost.
    *
-   * @throws LauncherError with the last one's code, and the messages of all that were asked
+   * @throws LauncherError with the last one's code, and the messages of all that were tried
    */
   public async any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
     const errors: LauncherError[] = [];
@@ -42,13 +42,13 @@ export class Masters {
     throw joined(errors, this.hasChanged);
   }
 
-  /** Asks all masters at once, and returns the result or the error of each. */
+  /** Sends to all masters at once, and returns the result or the error of each. */
   public each<Name extends RequestName>(...call: Call<Name>): Promise<Answer<ResultOf<Name>>[]> {
     return Promise.all(this.hosts.map((host) => this.answerOf(host, ...call)));
   }
 
   /**
-   * Asks all masters at once, and returns the results, and the masters that could not be reached.
+   * Sends to all masters at once, and returns the results, and the masters that could not be reached.
    *
    * @throws LauncherError if none could be reached, or the request has failed on one
    */
@@ -79,7 +79,7 @@ export class Masters {
     return new Masters(hosts, this.on);
   }
 
-  /** Asks one master, and returns its result or its error. */
+  /** Sends to one master, and returns its result or its error. */
   public async answerOf<Name extends RequestName>(
     host: string,
     ...call: Call<Name>
@@ -93,7 +93,7 @@ export class Masters {
   }
 }
 
-/** The outcome of `all` for these answers. */
+/** The outcome of `all` for these responses. */
 export function settled<Result>(answers: readonly Answer<Result>[]): { results: Result[]; missed: string[] } {
   const errors = answers.flatMap(({ error }) => error ?? []);
   const failures = errors.filter(({ isMissed }) => !isMissed);

@@ -16,7 +16,7 @@ import type {
 } from "../../../machines/protocol/requests/messages";
 import { operationId } from "../../system/current-operation";
 
-/** Why a request has no answer. */
+/** Why a request has no response. */
 export type ConnectionFault =
   /** The login has failed. The request was not sent. */
   | "unreachable"
@@ -46,7 +46,7 @@ export interface Listeners<Name extends RequestName> {
   readonly onEvent?: (event: EventOf<Name>, host: string) => void;
   /** Gets the lines that the launcher writes for people. */
   readonly onLog?: (line: string, host: string, topic?: LogTopic) => void;
-  /** Cancels a request that waits or follows. The launcher still answers it. */
+  /** Cancels a request that waits or follows. The launcher still responds. */
   readonly signal?: AbortSignal;
   /** Makes the launcher cancel it if this process is silent for that many seconds, as when its computer has lost the network. */
   readonly silenceSec?: number;
@@ -129,7 +129,7 @@ export class Session {
     return response.then((result) => withFormerFields(result as Declaration[]) as ResultOf<Name>);
   }
 
-  /** Requests without an answer fail as `lost`. */
+  /** Requests without a response fail as `lost`. */
   public close(): void {
     this.channel.close();
     this.fail(new LauncherError(this.host, "lost", "the session was closed"));

@@ -27,7 +27,7 @@ const isRead = (request: RequestName): boolean => READS.includes(request);
 /** How long a session without requests stays open, in milliseconds. After a longer pause, its launcher may have been replaced. */
 const IDLE_MS = 5_000;
 
-/** For how long an answer is as good as that to a ping, in milliseconds. It ends earlier with any event, because that may be Ctrl-C. */
+/** How long a response proves that a session is alive, in milliseconds. Any event ends that earlier, because it may be Ctrl-C. */
 const FRESH_MS = 100;
 
 /** The time in which a session has no requests. */

@@ -19,7 +19,7 @@ export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]>
   return run.stdout.split("\n").filter((line) => line !== "");
 }
 
-/** Keeps the first master from rebooting a machine for half an hour, and waits for one that it is rebooting. */
+/** Suspends the nightly reboots for half an hour, and waits for a machine that is being rebooted. */
 export async function holdReboots(cluster: DeployedCluster, say: (line: string) => void): Promise<void> {
   for (let tries = 0; (await onFirstMaster(cluster, "hold"))?.status === IS_REBOOTING; tries++) {
     if (tries === 0) say("waiting for a machine that the cluster is rebooting for updates");

@@ -16,7 +16,7 @@ export interface SentAlert {
   readonly status: { readonly silencedBy: readonly string[]; readonly inhibitedBy: readonly string[] };
 }
 
-/** A client for Alertmanager. Each call returns at least one answer, or throws an Error with the fix. */
+/** A client for Alertmanager. Each call returns at least one response, or throws an Error with the fix. */
 export function alertmanagerOf(cluster: DeployedCluster): AskService {
   const ask = serviceThrough(cluster, firstToAnswer(cluster, cluster.agents), ALERTS_TASK, ALERTMANAGER_PORT);
   return (request) => {

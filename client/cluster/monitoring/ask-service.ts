@@ -15,7 +15,7 @@ export interface ServiceRequest {
   readonly toAll?: boolean;
 }
 
-/** Sends a request, and returns the body of each replica's answer; none if no replica answers. */
+/** Sends a request, and returns the body of each replica's response; none if no replica responds. */
 export type AskService = (request: ServiceRequest) => string[];
 
 /**
@@ -45,7 +45,7 @@ export function askArgs(host: string, port: number, request: ServiceRequest): st
 /**
  * Extracts the response bodies from the output of `ask-replicas`.
  *
- * @throws Error with the answer of a replica that has refused the request
+ * @throws Error with the response of a replica that has refused the request
  */
 export function answersIn(output: string, service: string): string[] {
   return [...output.matchAll(/^(\d{3}) (\S*)$/gm)].map(([, status = "", base64 = ""]) => {

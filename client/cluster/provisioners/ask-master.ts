@@ -1,4 +1,4 @@
-/** Runs `keep-state` for a step, and explains its refusals. */
+/** Runs `keep-state` for a provisioner, and explains its refusals. */
 import * as path from "node:path";
 import type { Machine, Outcome, RunOptions } from "../ssh/machine";
 import { knownHostsOf } from "../ssh/ssh-args";
@@ -32,7 +32,7 @@ export async function askMaster(
   return { ...outcome, answer: answersIn(outcome.stdout)[0] };
 }
 
-/** The error for an answer with which `keep-state` refuses. */
+/** The error for a response with which `keep-state` refuses. */
 export function refusal(answer: Answer, cluster: string, state?: { stack: string; file: string }): Error {
   const { kind, who, seconds, cluster: other }: Partial<Record<string, string>> = answer;
   const copied = `If you copy the newer state here yourself, also delete ${state?.file}.refused`;

@@ -7,10 +7,10 @@ import { declaredOf, machinesOf } from "./machines";
 import { requireCurrentState } from "./mark-copy";
 
 /**
- * The machines of a step that is about to change them. They share their logins with the other steps of this run.
+ * The machines that a provisioner is about to change. All provisioners of this run share their logins.
  *
- * @param options `checksHostKeys` waits for machines that boot, and records all their host keys, unless a step has just done so.
- * With `isPassive`, the step changes nothing that the state records
+ * @param options `checksHostKeys` waits for machines that boot, and records all their host keys, unless that was just done.
+ * With `isPassive`, the provisioner changes nothing that the state records
  * @throws Error with the fix, if a key cannot be used, or this apply must not change the cluster
  */
 export async function connect(

@@ -30,7 +30,7 @@ export function deployImage({ task, build, ecr, ...masters }: StepInputs["deploy
   );
 }
 
-/** Runs a build while no other step builds the same files, as for staging and production. buildah would lose one of the tags. */
+/** Runs a build under a lock on its files, which staging and production may both build. buildah would lose one of the tags. */
 export function inBuildTurn({ tag }: ImageBuild, build: () => Promise<void>): Promise<void> {
   return inTurn(`build-${tag}`, build);
 }
@@ -54,7 +54,7 @@ async function uploadToMasters(
   const isStored = () => answers.some((one) => one.isStored);
   if (!isStored()) {
     await inBuildTurn(build, async () => {
-      // The step before this one may have stored it under another name.
+      // The lock's last holder may have stored it under another name.
       answers = await find();
       if (isStored()) return;
       if (promoted !== undefined && promoted.folder === undefined)

@@ -57,7 +57,7 @@ export class Ecr {
     if (!isPushed) throw new Error(`${path.basename(image)}: the push to Amazon ECR has failed, see above`);
   }
 
-  /** Deletes the versions that are neither among the newest nor kept. Tags that are no hashes are not ours. */
+  /** Deletes the versions that are neither among the newest nor retained. Tags that are no hashes are not ours. */
   public prune(kept: readonly string[]): void {
     const query = `sort_by(imageDetails, &imagePushedAt)[:-${NEWEST_KEPT}].imageTags[]`;
     const tags = this.ask("describe-images", "--query", query) as string[];

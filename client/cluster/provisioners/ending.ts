@@ -1,14 +1,14 @@
-/** Terraform's error repeats the end of a failed step's output. Without our command, that is the last thing that the user reads. */
+/** Terraform's error repeats the end of a failed provisioner's output. Without our command, the user reads that last. */
 import { INSTEAD } from "../../../lib/contracts/condition-marks";
 import { commandsAfter, type StepEvent } from "../../../machines/protocol/provisioner-events";
 
 export const AGAIN = "when you have fixed the cause, run the same command again";
 
 /**
- * The last lines of a step that has failed: the cause of a service again, and the commands to run next. Terraform wraps
+ * The last lines of a failed provisioner: the cause of a service again, and the commands to run next. Terraform wraps
  * only those that are not indented.
  *
- * @param message of the step's error, which is printed before them
+ * @param message of the provisioner's error, which is printed before them
  */
 export function endingOf(events: readonly StepEvent[], message = ""): string[] {
   const lastLine = message.split("\n").at(-1)?.trim() ?? "";

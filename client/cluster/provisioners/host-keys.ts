@@ -18,7 +18,7 @@ import { ASK_LIMIT, LIMITS, noteLimit } from "../ssh/turns";
 import type { Machines } from "./machines";
 import { routine } from "./report";
 
-/** A machine that was seen within this time is not asked again, in milliseconds. */
+/** A machine that was seen within this time is not checked again, in milliseconds. */
 const FRESH_MS = 10 * 60_000;
 
 /** Terraform asks for another kind of key than ssh does, so a record needs them all. */

@@ -1,4 +1,4 @@
-/** Gets the private keys of a step into agents, or explains why one cannot be used. */
+/** Gets the private keys of a provisioner into agents, or explains why one cannot be used. */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { succeeds } from "../../../lib/contracts/attempt";

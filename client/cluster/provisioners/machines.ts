@@ -1,4 +1,4 @@
-/** Turns the input of a step into machines. */
+/** Turns the input of a provisioner into machines. */
 import * as fs from "node:fs";
 import {
   type DeclaredAccess,
@@ -25,7 +25,7 @@ export interface Machines {
   loadKeys(): Promise<void>;
 }
 
-/** @param shares whether they open connections for the other steps of this run, and use theirs */
+/** @param shares whether they open connections for the other provisioners of this run, and use theirs */
 export function machinesOf(access: StepAccess, { shares }: { readonly shares: boolean }): Machines {
   const declared = declaredOf(access);
   const { gone = [] } = declared;

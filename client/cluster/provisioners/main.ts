@@ -1,4 +1,4 @@
-/** Runs the step in the environment of a `local-exec` provisioner. `machines/bundle.js` builds it into one file in the stack's folder. */
+/** Runs the provisioner that the environment of a `local-exec` names. `machines/bundle.js` builds it into one file in the stack's folder. */
 import { constants } from "node:os";
 import { withDiskAdvice } from "../../../machines/protocol/full-disk";
 import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/provisioner-format";
@@ -28,7 +28,7 @@ import { EVENTS_VARIABLE } from "../../../machines/protocol/provisioner-events";
 import { endingOf } from "./ending";
 import { failureEvents } from "./report";
 
-/** A step fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
+/** A provisioner fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
 const STEPS: {
   readonly [Name in Exclude<StepName, keyof typeof WITH_LAUNCHERS>]: (
     input: StepInputs[Name],
@@ -74,16 +74,16 @@ async function main(): Promise<void> {
   await (needsLaunchers(name) ? runWithLaunchers(name, input) : STEPS[name](input));
 }
 
-// A signal ends the step after its cleanup, unless the step listens for it too.
+// A signal ends the provisioner after its cleanup, unless that listens for it too.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
   process.on(
     signal,
     () => process.listenerCount(signal) === 1 && process.exit(128 + constants.signals[signal]),
   );
-// Terraform may be gone before the step has finished.
+// Terraform may be gone before the provisioner has finished.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
 
-// Node would exit with 0 if a step waited for something that can no longer happen.
+// Node would exit with 0 if a provisioner waited for something that can no longer happen.
 let hasEnded = false;
 process.once("beforeExit", () => hasEnded || process.exit(1));
 void main()
@@ -93,7 +93,7 @@ void main()
     return message;
   })
   .then((message) => {
-    // Only a provisioner names the step in an argument. Our command has an ending of its own.
+    // Only Terraform names the provisioner in an argument. Our command has an ending of its own.
     if (!process.exitCode || process.argv[2] === undefined || process.env[EVENTS_VARIABLE]) return;
     endingOf(failureEvents, message ?? "").forEach(progress);
   })

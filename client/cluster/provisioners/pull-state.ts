@@ -1,4 +1,4 @@
-/** Reads the state of the apply that has started this step. `terraform state pull` takes no lock, and works with every backend. */
+/** Reads the state of the apply that runs this provisioner. `terraform state pull` takes no lock, and works with every backend. */
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

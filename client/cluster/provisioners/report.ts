@@ -10,7 +10,7 @@ export function report(event: StepEvent): void {
   if (output !== "") process.stderr.write(output);
 }
 
-/** Reports a line that matters only in a full log, or after a failure. @param step what the step does from now on */
+/** Reports a line that matters only in a full log, or after a failure. @param step the provisioner's new phase */
 export function routine(text: string, step?: string): void {
   report({ text, step, isRoutine: true });
 }

@@ -45,7 +45,7 @@ function fileOf(cluster: string): string {
   return path.join(os.homedir(), ".cdktf-mesos/certificates", cluster);
 }
 
-/** Keeps the newest line for each name and key. A line has five words: those two come first, and its time is the fourth. */
+/** Keeps the newest line for each name and key. A line has five fields: those two come first, and its time is the fourth. */
 function save(cluster: string, added: string): void {
   const lines = `${textOrEmpty(fileOf(cluster))}\n${added}`
     .split("\n")

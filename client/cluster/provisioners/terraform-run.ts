@@ -1,4 +1,4 @@
-/** The run of Terraform that has started this step. */
+/** The run of Terraform that has started this provisioner. */
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
@@ -14,7 +14,7 @@ export function terraformPid(): number {
   return Number(process.env.TERRAFORM_PID) || process.ppid;
 }
 
-/** Identifies the run, also after the folder of its steps was removed for being idle. */
+/** Identifies the run, also after its shared folder was removed for being idle. */
 export function runId(): string {
   const pid = terraformPid();
   const start =
@@ -31,24 +31,24 @@ export function runId(): string {
 
 let seat: { readonly taken?: Seat } | undefined;
 
-/** This step's seat among those of the run, unless they can share nothing. */
+/** This provisioner's slot on the run's shared connections, if it can share them. */
 export function ownSeat(): Seat | undefined {
   return (seat ??= { taken: Seat.take(terraformPid()) }).taken;
 }
 
-/** A private folder until this step ends. */
+/** A private folder until this provisioner ends. */
 export function scratchFolder(parent = os.tmpdir()): string {
   const folder = fs.mkdtempSync(path.join(parent, "cdktf-mesos-step-"));
   process.once("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
 
-/** Does some work while no other step of the run does work of this name. */
+/** Does some work under a named lock that all provisioners of the run share. */
 export function inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
   return ownSeat()?.inTurn(name, work) ?? work();
 }
 
-/** The first step of the run that asks a question finds the answer for all. */
+/** Runs a check once, and caches its result for all provisioners of the run. */
 export function oncePerRun(name: string, question: () => Promise<boolean>): Promise<boolean> {
   const folder = ownSeat()?.folder;
   if (folder === undefined) return question();
@@ -61,7 +61,7 @@ export function oncePerRun(name: string, question: () => Promise<boolean>): Prom
 
 const ofProcess = inMemory();
 
-/** A value that all steps of the run share. If several read it at once, the first result counts. */
+/** A value that all provisioners of the run share. If several read it at once, the first result counts. */
 export const sharedInRun: Memo = <Value>(key: string, read: () => Value) =>
   ofProcess(key, () => {
     const folder = ownSeat()?.folder;

@@ -1,4 +1,4 @@
-/** The guard against a deploy from an outdated clone. Our commands call it with their plan, and a plain apply in its first step. */
+/** The guard against a deploy from an outdated clone. Our commands call it with their plan, a plain apply in its first provisioner. */
 import {
   ALLOW_OLDER_VARIABLE,
   ANCESTOR_DIGITS,
@@ -68,7 +68,7 @@ function successionsOf(checkout: Checkout, { tasks, older }: LiveCommits): Succe
   return [...found.values()];
 }
 
-/** The main case: a clone that is behind has never fetched the live commit. So the masters keep its ancestors. */
+/** The main case: a clone that is behind has never fetched the live commit. So the masters store its ancestors. */
 function unfetchedRelation(
   { commit, ancestry }: Repository,
   live: Commit,

@@ -1,4 +1,4 @@
-/** A machine on which a step runs commands, with patience for those that are busy, boot or limit their connections. */
+/** A machine on which a provisioner runs commands. It retries while the machine is busy, boots or limits connections. */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,7 +17,7 @@ import { NO_SOCKET } from "./sharing";
 import { type KnownHosts, knownHostsOf, SSH_COULD_NOT_CONNECT, stepArgs } from "./ssh-args";
 import { reserveTurns } from "./turns";
 
-/** sshd turns connections away at random, or answers late, when many come at once (MaxStartups). */
+/** sshd drops connections at random, or answers late, when many come at once (MaxStartups). */
 export const TURNED_AWAY =
   /kex_exchange_identification|banner exchange|Connection (?:closed|reset)|Not allowed at this time/;
 const TURNED_AWAY_TRIES = 5;
@@ -25,7 +25,7 @@ const TURNED_AWAY_TRIES = 5;
 /** How long a machine may refuse connections, in minutes. */
 const REFUSED_MINUTES = 4;
 
-/** The settings that all machines of a step share. */
+/** The settings that all machines of a provisioner share. */
 export interface MachineContext {
   readonly agents: ReadonlyMap<string, KeyAgent>;
   /** A folder that only this process uses. */
@@ -41,7 +41,7 @@ export interface RunOptions extends SessionOptions {
   readonly isQuiet?: boolean;
   /** Whether a refused connection fails at once. Otherwise it is taken for a firewall's limit, which only a pause lifts. */
   readonly failsIfRefused?: boolean;
-  /** Takes the place of the record. The session then shares no connection of the run, because later steps would trust it. */
+  /** Takes the place of the record. The session then shares no connection of the run, because later provisioners trust those. */
   readonly knownHosts?: KnownHosts;
 }
 
@@ -51,7 +51,7 @@ export type Failure = { readonly message: string } & (
   | {
       readonly kind: "host-key";
       readonly refusal: Refusal;
-      /** The machine that has taken this one's place. What this one held is then gone. */
+      /** The machine that has taken this one's place. This one's data is then gone. */
       readonly successor?: string;
     }
 );
@@ -86,7 +86,7 @@ export class Machine {
     ({ address: this.address, record: this.record } = route.machine);
   }
 
-  /** Runs a sh command, and tries again if the machine turns the connection away. It may have started anyway, so it must be safe to repeat. */
+  /** Runs a sh command, and tries again if the machine drops the connection. It may have started anyway, so it must be safe to repeat. */
   public async run(command: string, options: RunOptions = {}): Promise<Outcome> {
     let refusedSince: number | undefined;
     for (let tries = 1; ;) {
@@ -172,7 +172,7 @@ export class Machine {
     return this.outcomeOf(isSilent ? { ...session, log: "Connection closed" } : session);
   }
 
-  /** Waits for the first of some turns, if the machine limits connections. */
+  /** Reserves time slots and waits for the first, if the machine limits connections. */
   public async awaitTurns(count: number): Promise<void> {
     const wait = reserveTurns(recordsFolder(), this.record, count);
     if (wait === 0) return;

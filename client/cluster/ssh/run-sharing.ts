@@ -1,6 +1,6 @@
 /**
- * The steps of one run of Terraform share their logins. That only saves time: if a connection is missing, full or broken, ssh logs in by
- * itself. The sockets are in a folder for this user and this process of Terraform, so every run checks the keys again.
+ * The provisioners of one Terraform run share their logins. That only saves time: if a connection is missing, full or broken, ssh logs in
+ * by itself. The sockets are in a folder for this user and this process of Terraform, so every run checks the keys again.
  */
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
@@ -14,7 +14,7 @@ import type { Login, Route } from "./login";
 import { recordText } from "./records";
 import { CLOSE_LOGINS, LENT_LOGINS, type LentLogin, OPENING } from "./sharing";
 
-/** sshd allows 10 sessions on a connection (MaxSessions). A step has one at a time on each machine, and the last may still be closing. */
+/** sshd allows 10 sessions on a connection (MaxSessions). A provisioner has one on each machine, and its last may still be closing. */
 const STEPS_PER_CONNECTION = 8;
 const POLL_MS = 50;
 
@@ -25,16 +25,16 @@ export interface SharedConnection {
   readonly options: readonly string[];
 }
 
-/** A step's place among those of a run. */
+/** A numbered slot that a running provisioner locks. It limits how many share one connection. */
 export class Seat {
-  /** @param group number of the connection that this step uses on each machine */
+  /** @param group number of the connection that this provisioner uses on each machine */
   private constructor(
     public readonly folder: string,
     private readonly group: number,
   ) {}
 
   /**
-   * Takes the first free seat. Each is a lock, which is free again when its process has ended.
+   * Takes the first free slot. Each is a lock, which is free again when its process has ended.
    *
    * @returns undefined if the folder cannot be used
    */
@@ -55,14 +55,14 @@ export class Seat {
     return new Seat(folder, Math.floor(seat / STEPS_PER_CONNECTION));
   }
 
-  /** Does some work while no other step of the run does work of this name. */
+  /** Does some work under a named lock that all provisioners of the run share. */
   public async inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
     const lock = path.join(this.folder, `${name}.turn`);
     while (fs.existsSync(this.folder) && !tryLock(lock)) await sleep(5 * POLL_MS);
     return work().finally(() => unlock(lock));
   }
 
-  /** The connection for a route. While another step opens it, this waits: many begin at once, and each would log in. */
+  /** The connection for a route. It waits while another provisioner opens it: many begin at once, and each would log in. */
   public async connection(route: Route): Promise<SharedConnection | undefined> {
     if (!fs.existsSync(this.folder)) return undefined;
     const lent = this.group === 0 ? lentConnection(route.machine) : undefined;
@@ -71,7 +71,7 @@ export class Seat {
     const hash = sha256(JSON.stringify(route)).slice(0, 12);
     const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
     const opener = `${socket}.opener`;
-    // A session of this step may stay open until the next one has ended.
+    // A session of this provisioner may stay open until the next one has ended.
     if (!fs.existsSync(socket) && !tryLock(opener))
       while (!fs.existsSync(socket) && isHeldByOther(opener)) await sleep(POLL_MS);
     return { socket, options: [...OPENING, `ControlPath=${socket}`] };
@@ -83,7 +83,7 @@ export function leaveConnection({ socket }: SharedConnection): void {
   unlock(`${socket}.opener`);
 }
 
-/** The open connection with exactly this login of the command that runs Terraform. Steps neither open nor close those. */
+/** The connection with exactly this login that the command around Terraform shares. Only that command opens or closes it. */
 export function lentConnection(login: Login): SharedConnection | undefined {
   const list = process.env[LENT_LOGINS];
   if (!list || !ownFile(list) || recordText(login.record) === "") return undefined;

@@ -1,4 +1,4 @@
-/** One run of ssh, for a command or a step. It separates the output of the remote command from that of the login shell. */
+/** One run of ssh, for a command or a provisioner. It separates the output of the remote command from that of the login shell. */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import type { Socket } from "node:net";

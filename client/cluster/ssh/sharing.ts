@@ -30,7 +30,7 @@ export const OPENING = ["ControlMaster=auto", `ControlPersist=${IDLE_SEC}`];
 /** ssh could not create its socket, and has run nothing. */
 export const NO_SOCKET = /^(?:unix_listener|muxserver_listen)/m;
 
-/** Names a file in which a command lists its connections for the steps of Terraform, each as a line with tabs. */
+/** Names a file in which a command lists its connections for the provisioners, each as a line with tabs. */
 export const LENT_LOGINS = "CDKTF_MESOS_SSH_LOGINS";
 export type LentLogin = [
   socket: string,
@@ -95,7 +95,7 @@ function lineOf({ address, record, user, port, keyFile }: Login): string {
   return [address, record, user, port, keyFile].join("\t");
 }
 
-/** Chooses the path of a socket, and lists it for the steps. Undefined if /tmp is not writable. */
+/** Chooses the path of a socket, and lists it for the provisioners. Undefined if /tmp is not writable. */
 function socketFor(login: Login): string | undefined {
   const key = lineOf(login);
   if (sockets.has(key)) return sockets.get(key);

@@ -62,7 +62,7 @@ export function knownHostsOf(login: Login, firstKey = recordFile(login.record)):
   return { file: recordFile(`.known/${login.record}`), isStrict: true };
 }
 
-/** Arguments for the ssh of a command. Use them at once, because this waits for a turn if the host limits connections. */
+/** Arguments for the ssh of a command. Use them at once, because this waits for a slot if the host limits connections. */
 export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing = "join"): string[] {
   const argsOf = (login: Login, via?: Login): string[] => {
     const agent = cluster.keyAgents?.get(login.keyFile);
@@ -81,7 +81,7 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
   return argsOf(machine, isDirect ? undefined : bastion);
 }
 
-/** How the ssh of a step connects. */
+/** How the ssh of a provisioner connects. */
 export interface StepLogin {
   readonly agents: ReadonlyMap<string, KeyAgent>;
   readonly knownHosts: KnownHosts;
@@ -92,8 +92,8 @@ export interface StepLogin {
 }
 
 /**
- * Arguments for the ssh of a step. Like Terraform, it ignores the user's configuration. It never reads a key file: ssh is particular about
- * line ends and permissions, and would also use the files beside it.
+ * Arguments for a provisioner's ssh. Like Terraform, it ignores the user's configuration. It never reads a key file: ssh is particular
+ * about line ends and permissions, and would also use the files beside it.
  */
 export function stepArgs({ machine, bastion }: Route, step: StepLogin): string[] {
   const { agents, knownHosts, log, sharing = UNSHARED } = step;

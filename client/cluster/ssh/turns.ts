@@ -1,6 +1,6 @@
 /**
- * Turns for machines that limit connections. `ufw limit ssh` refuses the sixth connection from an address within 30 seconds, and all that
- * follow until there is a pause. Terraform's uploads make none, so all that connects from this computer takes turns.
+ * Time slots for machines that limit connections. `ufw limit ssh` refuses the sixth connection from an address within 30 seconds, and
+ * all later ones until there is a pause. Terraform's uploads never pause, so each connection from this computer reserves a slot.
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
@@ -20,11 +20,11 @@ export function noteLimit(records: string, name: string, isLimited: boolean): vo
 }
 
 /**
- * Reserves turns to connect, if a deploy from this computer has noted that the machine limits connections.
+ * Reserves time slots to connect, if a deploy from this computer has noted that the machine limits connections.
  *
  * @param records folder with the host keys
  * @param name name of the machine there
- * @returns the time until the first turn, in milliseconds
+ * @returns the time until the first slot, in milliseconds
  */
 export function reserveTurns(records: string, name: string, count = 1): number {
   const turns = path.join(records, ".turns", name);
@@ -40,13 +40,13 @@ export function reserveTurns(records: string, name: string, count = 1): number {
   return Math.max(0, Math.min(...taken) * TURN_MS - now);
 }
 
-/** Blocks the process until its turn. */
+/** Blocks the process until its slot. */
 export function takeTurn(records: string, name: string): void {
   const wait = reserveTurns(records, name);
   if (wait > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, wait);
 }
 
-/** Takes a turn by creating its directory, which only one process can do. Without the folder, the limit has just been lifted. */
+/** Takes a slot by creating its directory, which only one process can do. Without the folder, the limit has just been lifted. */
 function isFree(turn: string): boolean {
   try {
     fs.mkdirSync(turn);

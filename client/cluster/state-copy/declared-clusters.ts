@@ -1,4 +1,4 @@
-/** Finds the clusters in a synthesized project whose masters keep copies. Only on AWS does that need a state. */
+/** Finds the clusters in a synthesized project whose masters store states. Only on AWS does that need a state. */
 import * as path from "node:path";
 import { readJson } from "../../../lib/contracts/text-file";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
@@ -25,7 +25,7 @@ export interface LoginOptions extends VariableOptions {
   readonly key?: string;
 }
 
-/** A cluster whose masters keep copies. */
+/** A cluster whose masters store states. */
 export interface DeclaredCluster extends Pick<StateCopyComment, "stacks" | "hasOwnSecret" | "isOnAws"> {
   readonly name: string;
   /** The stack that creates it, or that of an environment which uses it. */

@@ -1,4 +1,4 @@
-/** The masters of a cluster keep a copy of its local states, a lock, and its secret. All commands use them through this file. */
+/** The masters of a cluster store a copy of its local states, a lock, and its secret. All commands use them through this file. */
 import { MASTER_VARIABLE } from "../../../lib/contracts/state-copy-format";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { COMMAND, progress, warn } from "../../terminal/print";
@@ -167,7 +167,7 @@ export class StateCopies {
     return this.clusters.filter(({ isOnAws }) => isOnAws);
   }
 
-  /** Stops asking the masters of a cluster, except those that stay. */
+  /** Stops using the masters of a cluster, except those that stay. */
   private leave(cluster: DeclaredCluster, stays: (master: Master) => boolean = () => false): void {
     const known = this.masters.get(cluster) ?? [];
     for (const master of known) if (!stays(master)) master.abandon();
@@ -228,7 +228,7 @@ export class StateCopies {
       ...(login ? added.map((host) => new Master(cluster, login, host, token)) : []),
     ];
     this.masters.set(cluster, masters);
-    // in turn, so that of two commands, one gets all locks
+    // one at a time, so that of two commands, one gets all locks
     if (locks) for (const master of masters) await master.change(["report"]);
     else await Promise.all(masters.map((one) => one.look()));
   }

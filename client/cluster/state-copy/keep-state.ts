@@ -3,10 +3,10 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
-/** Exit code of a refusal, whose reason is the only answer. */
+/** Exit code of a refusal, whose reason is the only response. */
 export const REFUSED = 3;
 
-/** The kinds of answers, with their fields. All fields are texts. */
+/** The kinds of responses, with their fields. All fields are texts. */
 interface Fields {
   /** It is a node of the cluster, and has its passwords. */
   node: never;

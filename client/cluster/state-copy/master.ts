@@ -139,7 +139,7 @@ export class Master {
     this.isHeld = false;
   }
 
-  /** The same while the process exits, when only synchronous code runs. It also removes a host key that was not kept. */
+  /** The same while the process exits, when only synchronous code runs. It also removes a host key that was not recorded. */
   public close(): void {
     if (this.isHeld) {
       const { command, input } = keepStateCall(this.cluster.name, ["unlock", this.token]);

@@ -1,5 +1,5 @@
 /**
- * Our notes beside the local state of a stack, which commands and steps share.
+ * Our notes beside the local state of a stack, which commands and provisioners share.
  *
  * - `.synced` has the revision and the digest of the copy that this folder has last fetched or uploaded.
  * - `.pending` has a line for each mark that it has set since, which begins with the token.
@@ -36,7 +36,7 @@ export class StateNotes {
 
   /** @param line begins with the token */
   public noteToken(line: string): void {
-    // Several steps may add a line at once.
+    // Several provisioners may add a line at once.
     fs.mkdirSync(path.dirname(this.file), { recursive: true, mode: 0o700 });
     fs.appendFileSync(`${this.file}.pending`, `${line}\n`, { mode: 0o600, flush: true });
     fs.rmSync(`${this.file}.refused`, { force: true });
@@ -65,7 +65,7 @@ export class StateNotes {
   }
 }
 
-/** Writes a file that only its owner can read, in one step. */
+/** Writes a file that only its owner can read, atomically. */
 export function writePrivately(link: string, text: string): void {
   writeWhole(fs.existsSync(link) ? fs.realpathSync(link) : link, text, { mode: 0o600, flush: true });
 }

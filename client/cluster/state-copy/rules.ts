@@ -29,7 +29,7 @@ export interface Kept {
   readonly mark?: Mark;
 }
 
-/** The sum of what all masters keep. */
+/** The copies and marks of all masters, combined. */
 export interface Newest extends Omit<Kept, "mark"> {
   /** The highest of any copy, whole or not; 0 if there is none. */
   readonly revision: number;

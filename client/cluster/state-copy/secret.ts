@@ -91,7 +91,7 @@ function ownSecrets(
       .join(" ")
       .match(/[0-9a-f]{64}/g) ?? []
   ).flatMap((secret) => {
-    // changed-secret.ts of the library keeps this checksum
+    // changed-secret.ts of the library stores this checksum
     const record = records.find(
       ({ attributes }) => attributes?.triggers_replace?.value === sha256(secret).slice(0, 8),
     );

@@ -1,4 +1,4 @@
-/** Keeps the local state of one stack in step with its copies on the masters. */
+/** Keeps the local state of one stack in sync with its copies on the masters. */
 import { randomUUID } from "node:crypto";
 import * as path from "node:path";
 import { gzipSync } from "node:zlib";
@@ -188,7 +188,7 @@ export class StackCopy {
     return [this.local.key, master.kept(this.local.key).mark?.token ?? "none"];
   }
 
-  /** The sum of what the masters keep. */
+  /** The copies and marks of all masters, combined. */
   public get newest(): Newest {
     const all = this.masters().map((one) => one.kept(this.local.key));
     return newest(all.filter((one) => !this.isClosed(lineageOf(one))));

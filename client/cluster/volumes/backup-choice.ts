@@ -1,6 +1,6 @@
 /** Tells the backups of a volume from those of earlier volumes of its name, and chooses the one to restore. */
 
-/** The script `volume-data` keeps this beside the data, and each backup has it as tags. */
+/** The script `volume-data` stores this beside the data, and each backup has it as tags. */
 export interface Identity {
   readonly id: string;
   /** The id of the volume whose data this one continues, which is its own after a restore of its own backup; or `EMPTY`. */

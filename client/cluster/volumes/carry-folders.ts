@@ -30,7 +30,7 @@ export interface Replacement {
 /**
  * Replaces machines, and carries the data of their folder volumes to the new ones, through files on this computer.
  *
- * @throws Error if data would be lost, or a step fails; a file stays until its data is in place
+ * @throws Error if data would be lost, or a phase fails; a file stays until its data is in place
  */
 export async function carryFolders({ cluster, machines, acceptLoss, replace }: Replacement): Promise<void> {
   const old = await cluster();
@@ -74,7 +74,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
 /**
  * Finishes an interrupted run on the agents that answer: restores the saved data, and starts the services.
  *
- * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so copies are kept
+ * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so the copies stay
  */
 export async function finishCarrying(cluster: DeployedCluster, justFailed = false): Promise<void> {
   const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(fs.existsSync));

@@ -1,4 +1,4 @@
-/** Protects backups that a job keeps on the root disk of a machine on AWS. */
+/** Protects backups that a job stores on the root disk of a machine on AWS. */
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { printable } from "../../terminal/text";
 import type { DeployedCluster } from "../deployed-cluster";

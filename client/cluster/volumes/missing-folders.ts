@@ -1,4 +1,4 @@
-/** A backup from before an upgrade of a database lacks the new folder, so that database would start empty without a word. */
+/** A backup from before an upgrade of a database lacks the new folder, so that database would silently start empty. */
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { printable } from "../../terminal/text";

@@ -21,7 +21,7 @@ const LOSSES: Readonly<Record<string, (name: string) => string>> = {
   "no-disk": (name) => `the disk of the volume ${name} is not mounted`,
 };
 
-/** Asks the agents that are masters too. That needs no further login, so a caller can do it while it asks for the replicas. */
+/** Queries the agents that are masters too. That needs no further login, so it can overlap the query for the replicas. */
 export function askStorageOfMasters(cluster: DeployedCluster): Promise<RemoteRun[]> {
   const hosts = cluster.masters.filter((host) => cluster.agents.includes(host));
   return onEach(cluster, hosts, ASK).catch(() => []);
@@ -32,7 +32,7 @@ export function askStorageOfMasters(cluster: DeployedCluster): Promise<RemoteRun
  *
  * @param replicas all of the cluster
  * @param services those that count; by default all
- * @param known answers of `askStorageOfMasters`
+ * @param known results of `askStorageOfMasters`
  */
 export async function storageFaults(
   cluster: DeployedCluster,

@@ -65,7 +65,7 @@ export class UploadSession {
     await feed(this.run("send", parts), { ...agent, output: Readable.from([]) });
   }
 
-  /** Sends a request without files, and returns the answer. */
+  /** Sends a request without files, and returns the response. */
   public async ask(verb: "preview" | "survey" | "check" | "settle"): Promise<string> {
     const agent = streamOn(this.cluster, this.host, await this.receiver());
     return (await feed(this.run(verb), agent)).trim();

@@ -40,7 +40,7 @@ export function startLockSession(cluster: DeployedCluster, { host, folder, opera
   return detachedStreamOn(cluster, host, scriptLine(SCRIPT, ["keep-turn", folder, operation]));
 }
 
-/** Runs a step of the script that needs the lock of a volume, and returns its output. */
+/** Runs an action of the script that needs the lock of a volume, and returns its output. */
 export function heldStep(
   cluster: DeployedCluster,
   { host, folder, operation }: HeldVolume,
@@ -74,7 +74,7 @@ export async function unpack(
   await feed(archive, startVolumeData(cluster, host, "unpack", folder, operation));
 }
 
-/** Whether the script's step `unpack` or `fetch` has failed because the archive has ended before its end marker. */
+/** Whether the script's action `unpack` or `fetch` has failed because the archive has ended before its end marker. */
 export function isCutOffArchive(error: unknown): boolean {
   return (error as ProgramError).exitCode === EXIT_CODES.cutOff;
 }
@@ -85,7 +85,7 @@ export interface SwitchOptions {
   readonly subPath?: string;
   /** The name of old data to return to. @default the unpacked data */
   readonly to?: string;
-  /** Marks the operation as unfinished, until the step `finish`. */
+  /** Marks the operation as unfinished, until the action `finish`. */
   readonly kind?: Marked;
 }
 

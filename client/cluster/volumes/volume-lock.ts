@@ -2,8 +2,8 @@
  * Lets one operation at a time run on a volume. Besides its lease on the masters, it has a lock on the agent, which also keeps scheduled
  * backups away, and works while no master answers.
  *
- * A session of the script `volume-data` keeps that lock, so it ends with the command. The session may also end too
- * early. Each step that changes the volume therefore names its operation, and the script refuses it once another has had the lock.
+ * A session of the script `volume-data` holds that lock, so it ends with the command. The session may also end too
+ * early. Each action that changes the volume therefore names its operation, and the script refuses it once another has had the lock.
  */
 import { randomBytes } from "node:crypto";
 import { progress } from "../../terminal/print";
@@ -16,7 +16,7 @@ import { type HeldVolume, startLockSession } from "./volume-data";
 /** How often the session hears from this process, in milliseconds. It gives the lock up after two silent minutes. */
 const ALIVE_MS = 20_000;
 
-/** The answer of the script's step `keep-turn`. */
+/** The response to the script's action `keep-turn`. */
 interface Turn {
   readonly isHeld?: boolean;
   readonly holder?: string;

@@ -31,7 +31,7 @@ export const FULL = 90;
 /** On a large cluster, a login to every agent would take too long. */
 export const ASKED_AGENTS = 20;
 
-/** Asks the agents of volumes for their states. */
+/** Queries the states of volumes from their agents. */
 export async function askVolumes(
   cluster: DeployedCluster,
   volumes: readonly DeployedVolume[] = cluster.volumes ?? [],

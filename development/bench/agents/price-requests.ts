@@ -16,7 +16,7 @@ import { returnAgents } from "./returning-agents";
 // Prints what requests cost a master. agents.ts runs it in namespaces of its own: price-requests.ts FOLDER REQUESTS [MESOS_MASTER]
 const [folder = "", requestsText = "", mesosMaster] = process.argv.slice(2);
 
-/** Each request is repeated at least this often, and until it has cost this much. Linux counts in steps of 0.01 s. */
+/** Each request is repeated at least this often, and until it has cost this much. Linux counts in ticks of 0.01 s. */
 const LEAST = { times: 5, seconds: 0.5 };
 const LIMIT_SEC = 120;
 

@@ -45,7 +45,7 @@ const GOALS: Readonly<Partial<Record<Step, Readonly<Record<number, number>>>>> =
   restart: { 0: 1.5, 100: 1 },
 };
 
-/** The tables, and the verdicts of those goals whose figures were measured. */
+/** The tables, and the results of those goals whose figures were measured. */
 export function composeFindings(samples: readonly Sample[]): Findings {
   const latencies = valuesOf(samples, "latency").sort((a, b) => a - b);
   return {

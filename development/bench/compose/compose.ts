@@ -24,7 +24,7 @@ export async function measureCompose(selection: Selection): Promise<Findings> {
   return composeFindings(await Workspace.use((workspace) => compareSides(workspace, selection)));
 }
 
-/** The sides take turns at each step, so that a slow moment of the machine affects all of them alike. */
+/** The sides alternate at each step, so that a slow moment of the machine affects all of them alike. */
 async function compareSides(workspace: Workspace, selection: Selection): Promise<Sample[]> {
   const sides = await startSides(workspace, selection.sides);
   const isChosen = (step: Step): boolean => selection.steps.includes(step);

@@ -13,7 +13,7 @@ export interface Outcome {
   readonly disruption?: Disruption;
 }
 
-/** A side whose turn it is. */
+/** The side that is being measured, and its settings. */
 export interface Turn {
   readonly workspace: Workspace;
   readonly side: Side;

@@ -58,7 +58,7 @@ async function load(root: string, port: number): Promise<number> {
   return requests;
 }
 
-/** Loads a router with the log and one without it in turn. @param program the agent's bundle */
+/** Alternately loads a router with the log and one without. @param program the agent's bundle */
 export async function measureThroughput(root: string, program: string): Promise<Throughput> {
   const { plain, logging, writer } = await start(root, program);
   let sent = 0;

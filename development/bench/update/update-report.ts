@@ -3,7 +3,7 @@ import { atMost, type Findings, type Verdict } from "../goal";
 import type { DEPLOYS, UpdateTimes } from "./update-run";
 import { ratio } from "../ratio";
 
-/** Seconds of a deploy without changes, and of the steps of an update. */
+/** Seconds of a deploy without changes, and of the phases of an update. */
 export type DeployTimes = UpdateTimes & { readonly unchanged: number };
 
 /** The medians of each command. */

@@ -13,7 +13,7 @@ export const DEPLOYS = {
   cdktf: ["cdktf", "deploy", ...BOTH_STACKS],
 } as const;
 
-/** Seconds from the command until each step of an update is done. */
+/** Seconds from the command until each phase of an update is done. */
 export type UpdateTimes = Readonly<
   Record<"install" | "running" | "taskAnswer" | "shopAnswer" | "end", number>
 >;

@@ -27,7 +27,7 @@ export async function measureUpdate(): Promise<Findings> {
   }
 }
 
-/** Opens the shop, and measures both commands in turn, A B A B, so that a slow moment of the machine affects both alike. */
+/** Opens the shop, and measures both commands alternately, A B A B, so that a slow moment of the machine affects both alike. */
 async function deployInTurn(project: RehearsedProject): Promise<UpdateResults> {
   await deploy(project, DEPLOYS.cdktf);
   const times = { ours: [] as DeployTimes[], cdktf: [] as DeployTimes[] };

@@ -117,7 +117,7 @@ export function orIfGone<T>(read: () => T, otherwise: T): T {
   }
 }
 
-/** Interval at which a command is checked for the end of a pause, in milliseconds. */
+/** Interval at which a command is checked for a resume after a stop, in milliseconds. */
 const PAUSE_MS = 500;
 
 /** Wakes `nsenter` when its command has gone on or ended. It stops with the command, and would never notice either. */

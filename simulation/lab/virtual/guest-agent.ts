@@ -9,7 +9,7 @@ const BOOTED = "lab: the kernel has booted";
 
 /** How often a request that has no answer yet looks whether the machine still runs. */
 const LOOK_MS = 500;
-/** The longest pause between two questions whether a command has ended. */
+/** The longest pause between two polls of whether a command has ended. */
 const LONGEST_PAUSE_MS = 1000;
 
 interface Answer {

@@ -63,7 +63,7 @@ export class ExecuteSession {
     this.keepConnecting();
   }
 
-  /** Turns to another master, or to none, as soon as that is known. */
+  /** Switches to another master, or to none, as soon as that is known. */
   public turn(): void {
     this.forgetMaster();
     this.connect();

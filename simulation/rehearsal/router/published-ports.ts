@@ -12,7 +12,7 @@ import { verdictOn } from "./traffic";
 
 /** The file in which the real program of an agent lists what its kernel forwards. */
 const PORTS = "run/mesos-router/private/ports";
-/** The file with its verdicts on clients. */
+/** The file with its decisions on clients. */
 const VERDICTS = "run/mesos-router/copies";
 
 /** All connections come from this computer. */

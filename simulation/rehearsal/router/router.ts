@@ -212,7 +212,7 @@ export class Router {
     plain(response, 200, `router ${id} ${time} ${Math.floor((Date.now() - this.checked) / 1000)}`);
   }
 
-  /** Tries the replicas in turn, until one answers. */
+  /** Tries the replicas one at a time, until one responds. */
   private async pass(
     route: Route,
     routes: readonly Route[],

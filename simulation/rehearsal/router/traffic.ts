@@ -58,7 +58,7 @@ function isPreflight(request: Request): boolean {
   );
 }
 
-/** What the file `copies` says about a client of a service, at the route or the published port with the key `entrance`. */
+/** The decision in the file `copies` on a client of a service, at the route or the published port with the key `entrance`. */
 export function verdictOn(
   client: string,
   service: string,

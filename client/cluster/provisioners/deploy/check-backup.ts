@@ -9,7 +9,7 @@ const LASTING = 3;
 /** New rights take some seconds to spread in AWS. */
 const [TRIES, PAUSE_SEC] = [3, 10];
 
-/** Fails if the installed job of a `VolumeBackup` has no room, or cannot use its repository from its agent. */
+/** Fails if the installed job of a `VolumeBackup` lacks capacity, or cannot use its repository from its agent. */
 export async function checkBackup(
   launchers: Launchers,
   name: string,

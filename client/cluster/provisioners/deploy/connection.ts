@@ -1,4 +1,4 @@
-/** Connects a step to the launchers by the logins that the steps of a run share. */
+/** Connects a provisioner to the launchers, over the shared logins of its run. */
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OnMasters } from "../../../../lib/contracts/deploy-provisioners";
@@ -19,7 +19,7 @@ export interface Connection {
   readonly outcomes: ReadonlyMap<string, Outcome>;
 }
 
-/** Runs a step with one session for each master. At a destroy and with `isPassive`, which `connect` explains, it waits for no master that boots. */
+/** Runs a provisioner with a session to each master. At a destroy and with `isPassive` (see `connect`), it waits for no master that boots. */
 export async function withLaunchers(
   { access, root }: OnMasters,
   work: (connection: Connection) => Promise<unknown>,
@@ -34,7 +34,7 @@ export async function withLaunchers(
     let [stream, tries] = [new PassThrough(), 0];
     // The first try also gets the lines that were written before it began.
     const input = () => (tries++ === 0 ? stream : (stream = new PassThrough()));
-    // A deploy has pauses of its own.
+    // A deploy has retries of its own.
     const options = {
       input,
       onLine: to.line,
@@ -72,7 +72,7 @@ export async function withLaunchers(
   await work({ launchers, machines, outcomes }).finally(() => (end.abort(), Promise.all(runs)));
 }
 
-/** The requests of steps are safe to repeat, so no round trip is spent to see whether an idle session still works. */
+/** Provisioners' requests are safe to repeat, so no round trip is spent to check that an idle session works. */
 function repeatedOnce(open: OpenChannel): Ask {
   const sessions = new Map<string, Session>();
   const ask: Ask = async (host, ...call) => {

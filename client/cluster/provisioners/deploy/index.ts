@@ -1,4 +1,4 @@
-/** The steps that talk to launchers. */
+/** The provisioners that talk to launchers. */
 import type {
   DeployStepInputs,
   JobInstallation,
@@ -20,7 +20,7 @@ type Inputs = Omit<
   "remove-task" | "uninstall-launcher" | "drain-agent" | "remove-volume" | "check-manifest" | "record-release"
 >;
 
-/** The steps of a deploy, given their launchers. Simulations call these too. */
+/** The provisioners of a deploy, given their launchers. Simulations call these too. */
 export const WITH_LAUNCHERS: {
   readonly [Name in keyof Inputs]: (launchers: Launchers, input: Inputs[Name]) => Promise<unknown>;
 } = {
@@ -73,7 +73,7 @@ function uploadsOf({ uploads }: Update): Uploads | undefined {
 
 export const needsLaunchers = (name: string): name is keyof Inputs => name in WITH_LAUNCHERS;
 
-/** Runs one of those steps. */
+/** Runs one of those provisioners. */
 export function runWithLaunchers(name: keyof Inputs, input: OnMasters): Promise<void> {
   return withLaunchers(input, ({ launchers }) => WITH_LAUNCHERS[name](launchers, input as never));
 }

@@ -5,13 +5,13 @@ import type { AskAll } from "../../data-guard";
 import { type Answer, type Call, type Masters, resultsOf } from "../../launcher/masters";
 import { LauncherError } from "../../launcher/session";
 
-/** How often masters that went away are asked, and the pause in between: long enough for a reboot. */
+/** The tries for masters that went away, and the pause in between: long enough for a reboot. */
 const [TRIES, PAUSE_SEC] = [20, 10];
 
 /** Some firewalls refuse all connections until there is such a pause. */
 const LONG_PAUSE_SEC = 31;
 
-/** The access that a step needs to the computer where it runs. */
+/** The access that a provisioner needs to the computer where it runs. */
 export interface Surroundings {
   readonly report: (event: StepEvent) => void;
   /** The time in seconds since 1970. */
@@ -21,10 +21,10 @@ export interface Surroundings {
   readonly patience: () => () => Promise<void> | undefined;
 }
 
-/** Fails a step that has reported why. */
+/** Fails a provisioner that has reported why. */
 export class Reported extends Error {}
 
-/** The launchers of a cluster as a step asks them, also while some masters reboot. It reports their logs. */
+/** A provisioner's client for the launchers. It retries while masters reboot, and reports their logs. */
 export class Launchers {
   public readonly report: Surroundings["report"];
   /** Whether a request has waited for another operation, such as a restore. */
@@ -42,7 +42,7 @@ export class Launchers {
   }
 
   /**
-   * Asks all masters at once, and waits for those that boot.
+   * Sends to all masters at once, and waits for those that boot.
    *
    * @throws LauncherError if the request has failed on one, or one stays away
    */
@@ -61,7 +61,7 @@ export class Launchers {
   }
 
   /**
-   * Asks all masters at once, and returns the result or the error of each.
+   * Sends to all masters at once, and returns the result or the error of each.
    *
    * @param waits whether each gets the time for a reboot
    */
@@ -78,12 +78,12 @@ export class Launchers {
   public readonly results: AskAll = async (request, params) =>
     resultsOf(await this.each({ waits: false }, request, params));
 
-  /** Asks the leader, and the others in turn if that goes away. @throws LauncherError */
+  /** Sends to the leader, and to the next master if it goes away. @throws LauncherError */
   public any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
     return this.among(this.hosts, ...call);
   }
 
-  /** Asks these masters in turn, and gives them the time for a reboot. @throws LauncherError */
+  /** Tries these masters one at a time, for as long as a reboot takes. @throws LauncherError */
   public async among<Name extends RequestName>(
     hosts: readonly string[],
     ...call: Call<Name>
@@ -97,7 +97,7 @@ export class Launchers {
     return this.hosts.length;
   }
 
-  /** Asks one master, and does not wait for it. @throws LauncherError */
+  /** Sends to one master, and does not wait for it. @throws LauncherError */
   public on<Name extends RequestName>(
     host: string,
     ...[request, params]: Call<Name>

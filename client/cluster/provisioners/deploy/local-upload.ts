@@ -1,4 +1,4 @@
-/** Collects what a step sends of a service or a job. */
+/** Collects what a provisioner sends of a service or a job. */
 import * as fs from "node:fs";
 import { parsed } from "../../../../lib/contracts/attempt";
 import { PINS_VARIABLE, type TaskInstallation } from "../../../../lib/contracts/deploy-provisioners";

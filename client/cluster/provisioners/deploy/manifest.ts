@@ -35,7 +35,7 @@ import { requireNewerCommit } from "./release";
 
 type Check = DeployStepInputs["check-manifest"];
 
-/** Our commands have checked their plan, so only the step before the tasks looks again: the masters may not have answered them. */
+/** Our commands check their plan, but may have missed the masters. So the provisioner before the tasks checks again; no other does. */
 export async function checkManifest(input: Check): Promise<void> {
   const { access, root, owner } = input;
   const isCreation = owner !== undefined;
@@ -51,7 +51,7 @@ export async function checkManifest(input: Check): Promise<void> {
     await withLaunchers({ access, root }, work, { isPassive: !isCreation, failsIfRefused: true }).catch(
       (error: unknown) => {
         if (isCreation) throw error;
-        // The steps that follow explain a login that fails.
+        // Later provisioners explain a login that fails.
         return checked ?? check(input);
       },
     );

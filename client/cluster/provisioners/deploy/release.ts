@@ -17,10 +17,10 @@ import { runId, runKind, sharedInRun } from "../terraform-run";
 import { withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
 
-/** The first step of a run that needs a folder reads it for all, so a checkout during the deploy does not split it. */
+/** Each folder is read once for all provisioners of a run, so a checkout during the deploy does not split it. */
 const checkoutOf = ({ sources }: OfRelease): Checkout => readCheckout(process.cwd(), sources, sharedInRun);
 
-/** The signature for the changes of a step. */
+/** The signature for the changes of a provisioner. */
 export function signatureOf(input: OfRelease): Signature {
   const own = sharedInRun("signature", () => ({ ...newSignature(), id: runId() }));
   return withCommits({ ...own, stack: input.stack }, checkoutOf(input));
@@ -28,7 +28,7 @@ export function signatureOf(input: OfRelease): Signature {
 
 /**
  * Refuses a plain apply of an older commit, once for each task. The resource `Release` does so for all, before any other change. A deploy
- * that fails leaves no such resource, so each step does it too.
+ * that fails leaves no such resource, so each provisioner does it too.
  *
  * @returns the warnings
  */

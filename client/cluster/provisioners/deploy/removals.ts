@@ -1,4 +1,4 @@
-/** The steps of a destroy on the masters. Each succeeds if it reaches at least one master and fails on none, or if all are gone. */
+/** The provisioners of a destroy. Each succeeds if it reaches at least one master and fails on none, or if all masters are gone. */
 import { oldDrain, oldRemoveTask, oldUninstall } from "../../../../cli/migration/old-removals";
 import type { DeployStepInputs } from "../../../../lib/contracts/deploy-provisioners";
 import type { Successor } from "../../../../machines/protocol/requests/deploys";

@@ -38,7 +38,7 @@ export async function removeVolume(input: VolumeRemoval): Promise<void> {
     );
 }
 
-/** Terraform deletes a disk that leaves its stack, so the next stack gets the data only from the last snapshot. This step comes before that. */
+/** Terraform deletes a disk that leaves its stack, so the next stack gets the data only from the last snapshot. This check comes first. */
 function refuseMove(volume: string, { fate, successors = [] }: VolumeRemoval): void {
   const next = successors.find(({ name }) => name === volume);
   if (next === undefined || (fate === "keep" && next.usesKeptData)) return;

@@ -20,9 +20,9 @@ export interface Uploads {
   undo(): Promise<void>;
 }
 
-/** The part of a step in an update. The launchers decide what a failure leads to: this only carries their verdict, and reports it. */
+/** A provisioner's part in an update. The launchers decide what a failure leads to: this only applies and reports their decision. */
 export class UpdateStep {
-  /** @param name of the step's own service or job; the last step of an application has none */
+  /** @param name of the provisioner's service or job; an application's last provisioner has none */
   constructor(
     private readonly launchers: Launchers,
     private readonly name: string | undefined,
@@ -31,7 +31,7 @@ export class UpdateStep {
     private readonly by?: Signature,
   ) {}
 
-  /** Begins the step on all masters, and waits for the services that it needs, if no other step does. */
+  /** Announces the provisioner to all masters, and waits for the services that it needs, if no other does. */
   public async begin({ isService = false } = {}): Promise<Beginning[]> {
     const { launchers, name, application, by } = this;
     const ask = async (): Promise<Beginning[]> => {
@@ -47,7 +47,7 @@ export class UpdateStep {
     return pending.length > 0 && isService ? ask() : first;
   }
 
-  /** Whether the start of a service is enough for this step. */
+  /** Whether the start of a service is enough for this provisioner. */
   public needsOnlyStart(service: string): boolean {
     return this.application?.started.includes(service) ?? false;
   }
@@ -128,7 +128,7 @@ export class UpdateStep {
     });
   }
 
-  /** A master that was replaced has kept no version. */
+  /** A master that was replaced has no previous version. */
   private async versionElsewhere(name: string, generation: number): Promise<Version | undefined> {
     const answers = await this.launchers.each({ waits: false }, "previous-version", { name, generation });
     return answers.find(({ result }) => result !== undefined)?.result;

@@ -2,10 +2,10 @@ import type { ReplicaState, WaitEvent } from "../../../../machines/protocol/requ
 import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
 import { REPLICA_STEPS } from "../../wait-lines";
 
-/** Turns the events of the wait for a service into those of its step. */
+/** Turns the events of the wait for a service into provisioner events. */
 export class WaitProgress {
   private readonly states = new Map<string, ReplicaState>();
-  /** Steps of the replicas that do not run yet. */
+  /** Phases of the replicas that do not run yet. */
   private readonly steps = new Map<string, string>();
 
   public eventOf(event: WaitEvent): StepEvent {
@@ -18,7 +18,7 @@ export class WaitProgress {
     return { text, isRoutine: true, step: awaitsRouters ? "waiting for the routers" : undefined };
   }
 
-  /** The step of the service is that of the first replica that does not run. */
+  /** The phase of the service is that of the first replica that does not run. */
   private ofReplica({ replica, state, of, text }: WaitEvent & { kind: "replica" }): StepEvent {
     if (state === "other") return { text };
     const hasEnded = state === "absent" && (this.states.get(replica) ?? "queued") !== "queued";

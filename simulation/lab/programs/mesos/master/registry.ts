@@ -81,7 +81,7 @@ export class Replica {
     return fs.readFileSync(this.file, "utf8") === "STARTING\n" ? "STARTING" : "VOTING";
   }
 
-  /** Takes the next step of `nextStatus` if it can, and returns whether it has. */
+  /** Makes the next transition of `nextStatus` if it can, and returns whether it has. */
   public advance(all: readonly ReplicaStatus[], quorum: number): boolean {
     const next = nextStatus(this.status, all, quorum);
     if (next === this.status) return false;

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Last step of every stand-in for a service. Sourced.
+# Last part of every stand-in for a service. Sourced.
 
 # Usage: serve PORT SERVICE [NAME=HOST:PORT...]
 # Keeps running and answers as that service does. It opens no port in a rehearsal without the tasks' network, where

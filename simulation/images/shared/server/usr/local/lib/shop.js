@@ -1,5 +1,5 @@
 /**
- * What the services of Sock Shop answer to the requests of each other, of the load tests and of `sock-shop health`, by
+ * The responses of Sock Shop's services to each other, to the load tests and to `sock-shop health`, by
  * their source at the versions that are deployed: https://github.com/microservices-demo
  *
  * A route takes the request and returns [status, body]; it throws if a service it asks is unreachable, which answers 500.
