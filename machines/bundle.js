@@ -23,7 +23,7 @@ const SOURCES = [
   "lib/contracts",
   "tsconfig.json",
 ];
-const STEP_SOURCES = [
+const PROVISIONER_SOURCES = [
   ...["cluster", "ssh-keys", "system", "terminal"].map((folder) => `client/${folder}`),
   "client/terraform/interrupted-terraform.ts",
   "lib/contracts",
@@ -32,7 +32,7 @@ const STEP_SOURCES = [
   "cli/migration/old-removals.ts",
 ];
 /** The scripts that the provisioners run or send, each made of these files. */
-const STEP_SCRIPTS = {
+const PROVISIONER_SCRIPTS = {
   "close-logins": ["client/cluster/bin/close-logins"],
   "keep-state": ["client/cluster/bin/keep-state"],
   "update-node-js": [
@@ -55,7 +55,7 @@ const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node26" };
 /** `cp` must work before a cluster's upgrade, when an agent has only the Node of its system. That of Ubuntu 22.04 is the oldest. */
 const IN_SESSIONS = { ...ON_MACHINES, target: "node12.22" };
-const STEPS = { name: "the steps", sources: STEP_SOURCES, target: "node26" };
+const PROVISIONERS = { name: "the steps", sources: PROVISIONER_SOURCES, target: "node26" };
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
@@ -114,7 +114,7 @@ function removeOld(cache) {
 function sourcesHash() {
   const hash = createHash("sha256").update(fs.readFileSync(ESBUILD_MANIFEST));
   for (const file of [
-    ...new Set([...SOURCES, ...STEP_SOURCES, ...Object.values(STEP_SCRIPTS).flat()]),
+    ...new Set([...SOURCES, ...PROVISIONER_SOURCES, ...Object.values(PROVISIONER_SCRIPTS).flat()]),
   ].flatMap(filesOf))
     hash.update(`\0${file}\0`).update(fs.readFileSync(join(REPOSITORY, file)));
   return hash.digest("hex").slice(0, 32);
@@ -183,11 +183,11 @@ if (require.main === module) {
     );
     bundle({ backup: "machines/agent/backups/main.ts" }, join(folder, "backup"), true);
     const local = join(folder, "provisioners");
-    bundle({ main: "client/cluster/provisioners/main.ts" }, join(local, "steps"), false, STEPS);
+    bundle({ main: "client/cluster/provisioners/main.ts" }, join(local, "steps"), false, PROVISIONERS);
     // The project around the stack's folder may declare its files to be ES modules.
     fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');
     fs.mkdirSync(join(local, "bin"), { recursive: true });
-    for (const [name, parts] of Object.entries(STEP_SCRIPTS))
+    for (const [name, parts] of Object.entries(PROVISIONER_SCRIPTS))
       fs.writeFileSync(
         join(local, "bin", name),
         Buffer.concat(parts.map((part) => fs.readFileSync(join(REPOSITORY, part)))),

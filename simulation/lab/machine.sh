@@ -3,7 +3,7 @@
 #
 # Runs in the lab's namespaces. Takes MACHINE_DIRECTORY, MACHINE_NAME, MACHINE_MAC, MACHINE_GATEWAY (address/bits), TREE,
 # CONTROL_GROUPS (directories), MACHINE_HIERARCHY (v1, v2 or hybrid), and MACHINE_IMAGE (the disk of another machine),
-# LENT_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY, MACHINE_VAR_MIB,
+# SHARED_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY, MACHINE_VAR_MIB,
 # MACHINE_MESOS_DISK and MACHINE_MEMORY_MIB, which may be empty, from its environment.
 set -euo pipefail
 
@@ -22,7 +22,7 @@ readonly LINK=v${MACHINE_MAC//:/}
 
 VAR=()
 # Pairs of HOST_PATH:MACHINE_PATH.
-LENT=()
+SHARED=()
 
 # shellcheck source=virtual/qemu.sh
 source "$(dirname "${BASH_SOURCE[0]}")/virtual/qemu.sh"
@@ -62,7 +62,7 @@ limit_memory() {
     fi
     printf '%s: %s kB\n' MemTotal "$kib" SwapTotal 0 >"$meminfo"
     # systemd-nspawn looks inside the machine for the source of a mount in /proc.
-    LENT+=("$meminfo:$meminfo" "$meminfo:/proc/meminfo")
+    SHARED+=("$meminfo:$meminfo" "$meminfo:/proc/meminfo")
     return
   done
   echo "lab: a machine of $MACHINE_MEMORY_MIB MiB needs the memory controller of control groups, which this host lacks; use '--virtual'"
@@ -120,13 +120,13 @@ mount_overlay() {
 }
 
 # Shares host programs with the machine: Node.js, and those for the images of Prometheus, whose packages would start services there.
-lend_programs() {
+share_programs() {
   local program
   # The last is the folder with the templates of Debian's Alertmanager.
   for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager} /usr/share/prometheus/alertmanager; do
-    if [[ -x $program ]]; then LENT+=("$program:$program"); fi
+    if [[ -x $program ]]; then SHARED+=("$program:$program"); fi
   done
-  LENT+=("$LENT_NODE:/usr/bin/node")
+  SHARED+=("$SHARED_NODE:/usr/bin/node")
 }
 
 # Creates a new network at each boot, because the addresses and rules of the last boot end with it.
@@ -171,7 +171,7 @@ boot() {
   esac
   SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --quiet \
     --register=no --keep-unit --machine="$MACHINE_NAME" --directory="$MACHINE_DIRECTORY/root" \
-    ${MACHINE_PERSONALITY:+--personality="$MACHINE_PERSONALITY"} "${VAR[@]}" "${LENT[@]/#/--bind-ro=}" \
+    ${MACHINE_PERSONALITY:+--personality="$MACHINE_PERSONALITY"} "${VAR[@]}" "${SHARED[@]/#/--bind-ro=}" \
     --network-namespace-path="/run/netns/$MACHINE_NAME" \
     --capability=CAP_NET_ADMIN --system-call-filter="@keyring bpf" \
     --bind-ro="$MACHINE_DIRECTORY/seed:/var/lib/cloud/seed/nocloud" \
@@ -183,7 +183,7 @@ boot() {
 main() {
   local status=$REBOOT tries=1
   join_control_groups
-  lend_programs
+  share_programs
   if [[ -n $MACHINE_ACCELERATOR ]]; then boot_virtual; fi
   limit_memory
   mount_disk

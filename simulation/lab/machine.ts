@@ -259,7 +259,7 @@ export class LabMachine implements CloudMachine {
       MACHINE_IMAGE: image.disk ?? "",
       MACHINE_HIERARCHY: image.controlGroups ?? "v2",
       MACHINE_ACCELERATOR: accelerator,
-      LENT_NODE: process.execPath,
+      SHARED_NODE: process.execPath,
       MACHINE_PERSONALITY: image.personality ?? "",
       MACHINE_MESOS_DISK: this.options.mesosDisk ? "true" : "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),

@@ -27,7 +27,7 @@ from moto.iam import access_control
 from moto.sqs.models import SQSBackend
 
 # moto has no locks, so a request fails now and then if another one changes what it reads. Terraform sends ten at a time.
-turn = threading.Lock()
+lock = threading.Lock()
 
 
 def instead_of(owner, name):

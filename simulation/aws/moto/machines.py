@@ -12,7 +12,7 @@ from moto.ec2.models import elastic_ip_addresses, elastic_network_interfaces, in
 from moto.ec2.responses.elastic_block_store import ElasticBlockStore
 from moto.route53 import models as route53
 
-from gaps import instead_of, turn
+from gaps import instead_of, lock
 
 URL = os.environ["MACHINES_URL"]
 HOST, PORT = URL.removeprefix("http://").split(":")
@@ -27,12 +27,12 @@ disks = set()
 def report(event, kind, before=None, **attributes):
     """Reports a change, and waits until the rehearsal has followed it. Returns what the rehearsal decides, such as an address."""
     change = json.dumps({"event": event, "type": kind, "object": attributes, "before": before}).encode()
-    turn.release()  # a machine that boots may have requests of its own
+    lock.release()  # a machine that boots may have requests of its own
     try:
         with urllib.request.urlopen(urllib.request.Request(URL, change), timeout=120) as answer:
             result = json.load(answer)
     finally:
-        turn.acquire()
+        lock.acquire()
     if "error" in result:
         raise RuntimeError(result["error"])
     return result

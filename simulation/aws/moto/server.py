@@ -43,7 +43,7 @@ class Recorder:
             return start_response(status, headers, *error)
 
         try:
-            with gaps.turn:
+            with gaps.lock:
                 answer = list(self.moto(environ, start))
         except Exception as error:  # the provider would repeat a request for minutes if the answer were 500
             if "MACHINES_URL" not in os.environ:  # in a rehearsal, Terraform shows the error

@@ -11,7 +11,7 @@ make_disk() {
   mount_disk
   mkdir -p "$root/var/lib/cloud/seed"
   cp --recursive "$MACHINE_DIRECTORY/seed" "$root/var/lib/cloud/seed/nocloud"
-  for pair in "${LENT[@]}"; do
+  for pair in "${SHARED[@]}"; do
     mkdir -p "$(dirname "$root${pair#*:}")"
     cp --recursive --dereference "${pair%:*}" "$root${pair#*:}"
   done
