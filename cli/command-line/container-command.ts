@@ -84,7 +84,7 @@ export function wantsTerminal({ TTY, tty = true }: ContainerOptions): boolean {
   return TTY && tty && process.stdin.isTTY === true && process.stdout.isTTY === true;
 }
 
-/** Index of the next word that is no option and no value of one; beyond the last if there is none before `--`. */
+/** Index of the next argument that is no option and no value of one; beyond the last if there is none before `--`. */
 function nextOperand(args: readonly string[], from: number, options: readonly Option[]): number {
   const takesValue = (flag: string) =>
     options.some((one) => one.required && [one.short, one.long].includes(flag));

@@ -45,7 +45,7 @@ export function stackCommand(
   );
 }
 
-/** A command that deploys an edit of the program in several steps, with the options of `deploy` that it takes. */
+/** A command that deploys an edit of the program in phases, with the options of `deploy` that it takes. */
 export function stepCommand(name: string): Command {
   return terraformCommand(name)
     .option("--auto-approve", "do not ask; needed without a terminal")

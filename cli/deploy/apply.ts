@@ -1,4 +1,4 @@
-/** The steps that `deploy` and `destroy` share: show a plan, ask, and apply it. */
+/** The phases that `deploy` and `destroy` share: show a plan, ask, and apply it. */
 import { createInterface } from "node:readline/promises";
 import { forgetSessions } from "../../client/cluster/launcher";
 import { keepingCopy } from "../../client/cluster/state-copy";
@@ -88,7 +88,7 @@ async function applyWithProgress(
   }
 }
 
-/** An interrupt ends ssh too, which is no news about the machine. The result finds the lines of the steps that have lost a connection. */
+/** An interrupt ends ssh too, which is no news about the machine. The result finds the lines of provisioners that lost a connection. */
 function connectionLines(): (line: string) => boolean {
   const cutOff = new Set<string>();
   return (text) => {

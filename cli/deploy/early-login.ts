@@ -18,7 +18,7 @@ const LOGIN_MS = 3_000;
 const POLL_MS = 10;
 
 /**
- * Begins to log in to the masters of the last synth, if that has one cluster whose masters keep copies. Of several, the command may need only one.
+ * Begins to log in to the masters of the last synth, if it has one cluster whose masters store states. Of several, the command may need only one.
  * It never fails, and does not keep this process alive.
  *
  * @returns a function that waits until the logins are open, have failed, or take too long

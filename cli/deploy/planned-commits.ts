@@ -75,7 +75,7 @@ export async function plannedCommits(
 }
 
 /**
- * The same check for a command that applies the stacks in several steps, before the first one.
+ * The same check for a command that applies the stacks in several phases, before the first one.
  *
  * @throws Error if the commit of a stack is older than the live one
  */

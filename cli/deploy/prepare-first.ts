@@ -11,7 +11,7 @@ import type { DeployPlan } from "./summary";
 import { type Change, changesOf, isDeleted } from "./summary/changes";
 import { imageItems } from "./summary/images";
 
-/** The steps of the command that deploys. */
+/** The callbacks of the command that deploys. */
 export interface PlanSteps {
   /** Shows a plan, and throws unless the user confirms it. */
   approve(planned: DeployPlan): Promise<void>;
@@ -64,7 +64,7 @@ function preparationsOf({ plan = {}, template }: PlannedStack): string[] {
   const isEntangled = (one: Change): boolean =>
     one.planned.previous_address !== undefined ||
     (needed.has(blockOf(one.address)) && (removesSomething(one) || /^aws_(?!ecr_)/.test(one.type)));
-  // Then the step try-builds protects the services.
+  // Then the provisioner try-builds protects the services.
   return changes.some(isEntangled) ? checksBeforeRemovals(plan) : all;
 }
 

@@ -1,4 +1,4 @@
-/** The first steps of `deploy`, `diff` and `destroy`. This file imports little, so that the synth begins soon. */
+/** The first phases of `deploy`, `diff` and `destroy`. This file imports little, so that the synth begins soon. */
 import { createRequire } from "node:module";
 import { useFolder } from "../../client/stacks/folder-lock";
 import { outputFolder, stackFolder, stackNames } from "../../client/stacks/stack-files";

@@ -1,4 +1,4 @@
-/** Deploys in several steps, between which a command works on the machines. */
+/** Deploys in several phases, between which a command works on the machines. */
 import { deployedProject, owningMachines, synthesizedProject } from "../../client/cluster/chosen-cluster";
 import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
@@ -67,7 +67,7 @@ export class Steps {
     return this.session.stop.signal;
   }
 
-  /** The same steps for each of the other stacks, which takes the place of the cluster's. */
+  /** A deployer for each of the other stacks, with that stack as its `home`. */
   public get others(): Steps[] {
     return this.users.map((user) => new Steps(this.session, this.options, user, [], this.cluster, this.path));
   }
@@ -110,7 +110,7 @@ export class Steps {
     return this.deploy(this.users);
   }
 
-  /** The cluster as the steps so far have deployed it. */
+  /** The cluster as the phases so far have deployed it. */
   public clusterNow(): Promise<DeployedCluster> {
     return deployedProject().cluster();
   }

@@ -30,7 +30,7 @@ export class UnfinishedMoves {
   /** By cluster and task. */
   private readonly warnings = new Map<string, string>();
   private readonly stopped = new Set<string>();
-  /** By the masters that were asked. */
+  /** The responses, by the masters that were queried. */
   private readonly asked = new Map<string, Promise<Declarations | undefined>>();
 
   constructor(private readonly session: Pick<Session, "project" | "all" | "stop">) {
@@ -59,7 +59,7 @@ export class UnfinishedMoves {
     return [...toTakeBack(planned.name, this.program, answers, changes), ...scaled];
   }
 
-  /** Forgets the answers of the masters, after an apply. */
+  /** Forgets the masters' responses, after an apply. */
   public changed(): void {
     this.asked.clear();
   }

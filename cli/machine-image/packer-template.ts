@@ -121,14 +121,14 @@ function sshUserOf(template: Template): string {
   );
 }
 
-/** The steps with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
+/** The provisioners with which Terraform uploads `artifactFolder`, in Packer's form. The master's user-data waits for them. */
 function artifactUpload(template: Template, folder: string): object[] {
   if ([...metadataOf(template).values()].some(({ lacksArtifacts }) => lacksArtifacts))
     throw new Error(UNUSABLE_FOLDER);
   for (const steps of provisionersOf(template)) {
     const last = steps.map(({ file }) => dirname(file?.destination ?? "")).lastIndexOf(SAVED_UPLOADS);
     if (last < 0) continue;
-    // The next step checks the files, and moves them into place.
+    // The next provisioner checks the files, and moves them into place.
     return steps.slice(0, last + 2).flatMap(({ file, "remote-exec": shell }): object[] => {
       if (file)
         return [

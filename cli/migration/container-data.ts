@@ -19,7 +19,7 @@ export interface Copy {
 /** The copies, and the reasons why other data cannot be kept. */
 export interface ContainerData {
   readonly copies: readonly Copy[];
-  /** A word `TASK:PATH` for each `VOLUME` that the program gives up. */
+  /** A token `TASK:PATH` for each `VOLUME` that the program gives up. */
   readonly disposed: readonly string[];
   readonly refusals: readonly string[];
 }

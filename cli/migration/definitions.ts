@@ -8,7 +8,7 @@ type Definition = Partial<TaskInfo>;
 export const OLD_LABELS = {
   /** The hash of the uploaded files. */
   uploads: "cdktf-mesos:uploads",
-  /** After a pull or a rollback: the declared image, and more words. */
+  /** After a pull or a rollback: the declared image, and more tokens. */
   declared: "cdktf-mesos:declared",
 } as const;
 

@@ -130,7 +130,7 @@ export function mayComplete({ definition }: DeclaredTask): boolean {
   return definition.container_spec?.mayComplete !== undefined;
 }
 
-/** Whether a job or a one-time step has all with which it has run. In doubt it has not, and runs again. */
+/** Whether a job or a one-off task has all with which it has run. In doubt it has not, and runs again. */
 export function doesTheSame(pair: Pair): boolean {
   const { old, now } = pair;
   const hasSame = (of: (definition: StoredTask["definition"]) => unknown) =>
@@ -164,7 +164,7 @@ function otherImage({ old, now }: Pair): string | undefined {
   return [UNKNOWN, old.pin?.tag, was].includes(is) ? undefined : is;
 }
 
-/** The defaults have moved words between the program and its arguments, and into secrets. */
+/** The defaults have moved tokens between the program and its arguments, and into secrets. */
 function hasOtherCommand({ old, now }: Pair): boolean {
   const [before = [], after = []] = [old, now].map(({ definition: { command } }) =>
     [command?.value ?? [], command?.arguments ?? []].flat(),
@@ -188,7 +188,7 @@ function specOf({ definition }: DeclaredTask): ContainerSpec {
   return definition.container_spec ?? {};
 }
 
-/** Whether a variable is a setting of an old definition, or a secret word. */
+/** Whether a variable is a setting of an old definition, or a secret argument. */
 function isOurs(name: string): boolean {
   return name.startsWith(SETTING_PREFIX) || name.startsWith(WORD_PREFIX);
 }

@@ -1,5 +1,5 @@
 /**
- * What the migration knows of an old cluster. It keeps these facts on the masters, because the cluster no longer shows them once it has
+ * The facts of an old cluster. The migration stores them on the masters, because the cluster no longer shows them once it has
  * stopped. They have no secrets.
  */
 import type { TaskInfo } from "../../lib/contracts/definition-format";
@@ -82,13 +82,13 @@ export interface Agent {
   readonly host: string;
   /** The memory that it offers to tasks. */
   readonly memoryMiB?: number;
-  /** The room for copies on its disk. */
+  /** The free space for copies on its disk. */
   readonly freeKiB?: number;
   /** Whether the images that it has pulled lack settings that tasks need now. */
   readonly hasOldImages: boolean;
 }
 
-/** The folder on masters and agents in which the migration keeps its journal and its copies. */
+/** The folder on masters and agents in which the migration stores its journal and its copies. */
 export const MIGRATION_FOLDER = "/var/lib/cdktf-mesos/migration";
 
 /** The name of the file in that folder with a copy of a container's folder. */

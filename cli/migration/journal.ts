@@ -8,7 +8,7 @@ export const HALTED = "halted";
 /** The machines can run tasks again. */
 export const READY = "ready";
 
-/** A stack has taken a step. Other projects may have stacks of the same name, so the lineage of its state stands for it. */
+/** A stack has ended a phase. Other projects may have stacks of the same name, so the lineage of its state stands for it. */
 export function stackEntry(step: "forgotten" | "completed", lineage = ""): string {
   return `${step} ${lineage}`;
 }

@@ -66,7 +66,7 @@ async function plan(
   try {
     const planned = await runner.plan(false, stop.signal);
     if (planned.plan !== undefined) return planned;
-    // After a kill in the last step, nothing else is left to change, and an empty plan has no outputs.
+    // After a kill in the last phase, nothing else is left to change, and an empty plan has no outputs.
     const gates = gatesOf(runner.template).map(({ address }) => address);
     return await runner.plan(false, stop.signal, [], gates);
   } catch (error) {

@@ -1,4 +1,4 @@
-/** Plans the migration of a cluster from the answers of its machines, wherever an earlier run has left it. */
+/** Plans the migration of a cluster from its machines' responses, wherever an earlier run has left it. */
 import { COMMAND } from "../../client/terminal/print";
 import { containerData } from "./container-data";
 import type { Facts, OldCluster, Renewal } from "./facts";

@@ -22,7 +22,7 @@ import { type DeclaredTask, declaredTasks } from "./program";
 import { type SavedData, savedData } from "./saved-data";
 import { instancesIn, valueIn } from "./state";
 
-/** What the migration does with a cluster. */
+/** The migration's plan for a cluster. */
 export interface ClusterPlan extends OldCluster, ContainerData, SavedData {
   readonly declared: readonly DeclaredTask[];
   /** The folders that it copies out of containers, unless they are in their volumes already. */
@@ -33,11 +33,11 @@ export interface ClusterPlan extends OldCluster, ContainerData, SavedData {
   readonly stopped: readonly Pair[];
   /** The services that get their number of replicas again. That would start a stopped one. */
   readonly scaled: readonly Pair[];
-  /** The jobs and one-time steps that have run, and do not run again. */
+  /** The jobs and one-off tasks that have run, and do not run again. */
   readonly finished: readonly Pair[];
   /** Those that do. */
   readonly repeated: readonly DeclaredTask[];
-  /** The services that could be one-time steps, but have not completed. They go on restarting after a failure. */
+  /** The services that could be one-off tasks, but have not completed. They go on restarting after a failure. */
   readonly servers: readonly DeclaredTask[];
   /** The tasks that have left the program, and those of other projects. */
   readonly removed: readonly StoredTask[];
@@ -118,7 +118,7 @@ export function hasScaledAgents({ renewal, stacks }: OldCluster): boolean {
   );
 }
 
-/** The refusals for containers whose data the plan cannot judge. */
+/** The refusals for containers whose data the plan cannot evaluate. */
 function blindSpots(cluster: OldCluster): string[] {
   const { strays, isComplete } = cluster.facts;
   const refusals = strays.map(

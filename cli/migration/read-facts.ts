@@ -13,7 +13,7 @@ import {
 import { HALTED } from "./journal";
 import { type Files, launcherRoot, readTasks } from "./read-tasks";
 
-/** What the machines of a cluster have printed, by their hosts. A machine with both roles is in both maps. */
+/** The output of a cluster's machines, by their hosts. A machine with both roles is in both maps. */
 export interface Survey {
   readonly masters: ReadonlyMap<string, Files>;
   readonly agents: ReadonlyMap<string, Files>;
@@ -52,7 +52,7 @@ export function hasPresentFormat({ masters }: Survey): boolean {
   );
 }
 
-/** The facts that an earlier run has stored before it stopped the cluster, and the steps that all masters know as done. */
+/** The facts that an earlier run has stored before it stopped the cluster, and the phases that all masters know as done. */
 export function storedProgress({ masters, agents }: Survey): { facts: Facts; journal: string[] } | undefined {
   // A master that the migration itself has set up has no facts, and only the end of the journal.
   const all = [...masters.values()].filter((files) => `${MIGRATION_FOLDER}/facts.json` in files);

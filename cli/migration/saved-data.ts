@@ -15,7 +15,7 @@ export interface SavedData {
   readonly refusals: readonly string[];
 }
 
-/** Room that the copies must leave on a disk. */
+/** Free space that the copies must leave on a disk. */
 const SPARE_KIB = 256 * 1024;
 
 /** All folders that are saved, without their places. */

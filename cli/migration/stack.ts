@@ -58,7 +58,7 @@ export class Stack {
     }
   }
 
-  /** Keeps a copy of the state on this computer. A later run keeps the copy of the first. */
+  /** Stores a copy of the state on this computer. A later run retains the copy of the first. */
   public async saveState(): Promise<void> {
     const { name, state } = this.found.stack;
     const file = path.join(os.homedir(), ".cdktf-mesos/migrated-states", `${name}-${state.lineage}.tfstate`);

@@ -1,5 +1,5 @@
 /**
- * The order of a migration. After an interruption, each step is taken again, unless the journal on the masters shows that a later one has
+ * The order of a migration. After an interruption, each phase runs again, unless the journal on the masters shows that a later one has
  * made that harmful.
  */
 import type { OldStack } from "./facts";
@@ -24,7 +24,7 @@ export interface MigratedStack {
   readonly work: StackWork;
 }
 
-/** Takes the steps that are left. The stacks are in the order of their dependencies. */
+/** Runs the phases that are left. The stacks are in the order of their dependencies. */
 export async function migrateAll(
   clusters: readonly MigratedCluster[],
   stacks: readonly MigratedStack[],

@@ -25,7 +25,7 @@ export function projectName(folder: string): string {
   return name.slice(0, MAX_NAME_LENGTH).replace(/-$/, "") || "app";
 }
 
-/** The same for a Compose application, whose name must leave room for `-data`. */
+/** The same for a Compose application, whose name must still fit with `-data`. */
 export function applicationName(folder: string): string {
   return projectName(folder)
     .slice(0, MAX_NAME_LENGTH - "-data".length)

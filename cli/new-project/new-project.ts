@@ -31,7 +31,7 @@ export interface NewProjectOptions extends SourceOptions {
 /**
  * Creates a project with an application and its cluster, and installs its packages.
  *
- * @throws Error if the folder is in use, if something in a Compose file is refused, or if a step fails; the folder is then as it was before
+ * @throws Error if the folder is in use, if something in a Compose file is refused, or if a phase fails; the folder is then as it was before
  */
 export async function newProject(options: NewProjectOptions): Promise<void> {
   const { folder, compose, print, signal } = options;

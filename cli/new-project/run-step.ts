@@ -31,10 +31,10 @@ export function runStep(
   });
 }
 
-/** Longest silence during a step, in milliseconds. */
+/** Longest silence during a phase, in milliseconds. */
 const SILENCE_MS = 15_000;
 
-/** Runs work that announces its steps, each with a text like "installing packages". A step that takes long is announced again. */
+/** Runs work that announces its phases, each with a text like "installing packages". A long phase is announced again. */
 export async function inSteps<T>(
   print: (line: string) => void,
   work: (step: (text: string) => void) => Promise<T>,

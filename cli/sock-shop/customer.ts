@@ -7,9 +7,9 @@ import { MAX_PRICE, pickItem, type Step, VISIT } from "./visit";
 
 /** Outcome of a request. */
 export interface Outcome {
-  /** HTTP status; absent if there was no answer. */
+  /** HTTP status; absent if there was no response. */
   readonly status?: number;
-  /** Why there was no answer, or what was wrong with an answer whose status is good. */
+  /** Why there was no response, or what was wrong with a response whose status is good. */
   readonly trouble?: string;
 }
 

@@ -25,7 +25,7 @@ const DECLINED = /^POST \/orders: .*\b406 Client Error\b/;
 const EXCEPTION = /^Traceback .*\n(?:\s.*\n)*(\S.*)$/gm;
 
 /**
- * Judges a run of the load test of Sock Shop's authors, which is wrong about the shop in two cases. It buys any socks, also
+ * Checks a run of the load test of Sock Shop's authors, which is wrong about the shop in two cases. It buys any socks, also
  * those whose price `payment` declines: as long as other orders succeed, the shop passes. And its customers stop without a failed
  * request if the catalogue is empty.
  *

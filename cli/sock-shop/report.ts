@@ -24,7 +24,7 @@ export interface Thresholds {
 const PERCENTILES = [50, 90, 95, 99] as const;
 export type Percentile = (typeof PERCENTILES)[number];
 
-/** The response time within which `of100` percent of the answers came; 0 if there were none. */
+/** The response time within which `of100` percent of the responses came; 0 if there were none. */
 export function percentile(sorted: readonly number[], of100: number): number {
   return sorted[Math.max(0, Math.ceil((sorted.length * of100) / 100) - 1)] ?? 0;
 }

@@ -31,7 +31,7 @@ export function loadTestTask({ image, clients, requests }: LoadTestTask): object
 /** How long the pull of its image and the whole test may take, in seconds. */
 const TIMEOUT_SEC = 600;
 
-/** Number of characters kept for the verdict, from the end of the output, where the report is. */
+/** Number of characters kept for the result, from the end of the output, where the report is. */
 const OUTPUT_LENGTH = 1_000_000;
 
 /**

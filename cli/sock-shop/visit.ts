@@ -17,14 +17,14 @@ export interface Step {
   readonly headers?: (basket: Basket) => Readonly<Record<string, string>>;
   /** Sent as JSON. */
   readonly body?: (basket: Basket) => unknown;
-  /** Whether the answer lists the items to choose from. The visit ends there if none can be bought. */
+  /** Whether the response lists the items to choose from. The visit ends there if none can be bought. */
   readonly picks?: boolean;
 }
 
 const PASSWORD = "socks";
 
 /**
- * A visit to Sock Shop, from the home page to the order, which is the last step. These are the steps of its authors' load test, by a
+ * A visit to Sock Shop, from the home page to the order, which comes last. These are the requests of its authors' load test, by a
  * new customer each time.
  *
  * @see https://github.com/microservices-demo/load-test/blob/master/locustfile.py

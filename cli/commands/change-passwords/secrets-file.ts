@@ -37,7 +37,7 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
   return checksum;
 }
 
-/** Adds a word to a variable. The file overrides the environment, so it gets the words from there too. */
+/** Adds a token to a variable. The file overrides the environment, so it gets the tokens from there too. */
 function withWord(text: string, name: string, word: string, env: NodeJS.ProcessEnv): string {
   const start = `^(\uFEFF?[ \\t]*${name}[ \\t]*=[ \\t]*)`;
   const line = new RegExp(`${start}"([\\w: -]*)"`, "m");

@@ -18,7 +18,7 @@ ${EXIT_CODES}`;
 export const command: Command = new Command("completion")
   .description("Print the script for completion in your shell.")
   .addArgument(new Argument("<shell>").choices(["bash", "zsh", "fish"]))
-  // For the scripts. They pass the words on standard input, one in each line, because a word may be a secret.
+  // For the scripts. They pass the arguments on standard input, one in each line, because one may be a secret.
   .addOption(new Option("--candidates").hideHelp())
   .addHelpText("after", HELP)
   .action((shell: string, options: { candidates?: boolean }) => {

@@ -31,7 +31,7 @@ export class Meter {
     process.stderr.write(isTTY ? `\r${line}\x1b[K` : `${line}\n`);
   }
 
-  /** Makes room for a message. */
+  /** Clears the line for a message. */
   public clear(): void {
     if (process.stderr.isTTY && this.shownAt !== undefined) process.stderr.write("\r\x1b[K");
   }

@@ -49,7 +49,7 @@ export const command: Command = new Command("move-data")
 /**
  * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.
  *
- * @throws Error if a step fails; a task whose data was not copied goes on
+ * @throws Error if a phase fails; a task whose data was not copied goes on
  */
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
   const replicas = await askReplicas(await project.cluster());

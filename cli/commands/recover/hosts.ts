@@ -1,4 +1,4 @@
-/** The steps of a recovery that run on hosts before Terraform has set them up. */
+/** The phases of a recovery that run on hosts before Terraform has set them up. */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";

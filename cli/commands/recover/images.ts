@@ -13,7 +13,7 @@ export interface Restored extends Pick<StoredBackup, "time" | "tags"> {
  *
  * @param chosen in the order of their choice; a later one replaces an earlier one of its volume
  * @param pinned the tasks whose digests the masters know
- * @returns the word of a pin for each task
+ * @returns the token of a pin for each task
  */
 export function restoredPins(chosen: readonly Restored[], pinned: readonly string[]): Map<string, string[]> {
   const backups = [...new Map(chosen.map((one) => [one.volume, one])).values()];

@@ -169,7 +169,7 @@ async function inTurn<Machine extends { readonly name: string }>(
 }
 
 /**
- * Waits until all replicas are healthy. It runs before and after each machine, so it also holds back nightly reboots and alerts.
+ * Waits until all replicas are healthy. It runs before and after each machine, so it also suspends nightly reboots and alerts.
  *
  * @returns the replicas
  */

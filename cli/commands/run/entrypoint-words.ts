@@ -1,4 +1,4 @@
-/** A part of a word: in single quotes, in double quotes, an escaped character, or a plain one. */
+/** A part of an argument: in single quotes, in double quotes, an escaped character, or a plain one. */
 const PART = /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^\s'"\\])/gs;
 const WORD = new RegExp(`\\s*(?:${PART.source})+`, "gsy");
 

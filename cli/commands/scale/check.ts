@@ -2,7 +2,7 @@ import type { ReplicaNumbers, ScaleCheck } from "../../../machines/protocol/requ
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
 
-/** Volumes, host ports or the room on the agents forbid a number of replicas. */
+/** Volumes, host ports or the agents' capacity forbid a number of replicas. */
 export class CannotScale extends Error {}
 
 /**

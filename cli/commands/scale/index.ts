@@ -127,7 +127,7 @@ function outlook({ scalesByLoad, declared }: CheckedService, replicas: number): 
 
 export type Request = readonly [service: string, replicas: number];
 
-/** @throws Error unless the word is like `web=3` */
+/** @throws Error unless the argument is like `web=3` */
 export function parseRequest(word: string): Request {
   const [, name, number] = /^([^=]+)=(\d+)$/.exec(word) ?? [];
   if (name === undefined || Number(number) > MOST_REPLICAS)

@@ -85,7 +85,7 @@ function upwards(folder: string): string[] {
 /** An upgrade that is under way. */
 export interface Work extends Installation {
   readonly undo: Undo;
-  /** Announces a step. */
+  /** Announces a phase. */
   readonly step: (text: string) => void;
   readonly signal: AbortSignal;
 }

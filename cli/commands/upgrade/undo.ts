@@ -40,7 +40,7 @@ export class Undo {
     });
   }
 
-  /** Takes back all changes, the last one first. @returns the errors of the steps that have failed */
+  /** Takes back all changes, the last one first. @returns the errors of the actions that have failed */
   public async restore(): Promise<string[]> {
     const errors: string[] = [];
     for (const step of this.steps) {

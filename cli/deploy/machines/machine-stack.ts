@@ -143,7 +143,7 @@ export interface ApplyOptions {
 export const ALREADY_CHECKED: ApplyOptions = { edits: { withEdits: true } };
 
 /**
- * Refuses a plan as `applyKeepingMachines` would, for a command that applies it only in a later step.
+ * Refuses a plan as `applyKeepingMachines` would, for a command that applies it only in a later phase.
  *
  * @param except addresses of the machines that it may change
  */

@@ -1,4 +1,4 @@
-/** A Compose service may leave the wait for its health to the last step of its application, which a part of a stack may lack. */
+/** A Compose service may leave the wait for its health to its application's last provisioner, which a part of a stack may lack. */
 import { type Block, changeSteps, stepInput } from "../../../client/stacks/template";
 import { type Change, resourcesOf } from "../summary/changes";
 import { isInstalled, type Job } from "../summary/tasks";
@@ -23,7 +23,7 @@ export function addLastSteps(
     return { ...task, id: `\${${copy.address}.id}`, block: copy.block, started };
   });
   const deferring = steps.filter(({ name, started }) => started.includes(name));
-  // If nothing here waits for its start, its own step can wait.
+  // If nothing here waits for its start, its own provisioner can wait.
   for (const { name, block } of deferring)
     if (!steps.some((other) => other.name !== name && other.started.includes(name)))
       changeSteps(block, ["install-service"], ({ application }) => ({
@@ -42,7 +42,7 @@ export function addLastSteps(
     const isUnfinished = last.isTainted || last.action === "create";
     if (!awaited.some((one) => isUnfinished || isInstalled(one) || replaced.includes(one.resource.address)))
       return [];
-    // With this trigger, the next deploy of all services runs the step again.
+    // With this trigger, the next deploy of all services runs the provisioner again.
     Object.assign(triggers, { updated: ["part", ...own.map(({ id }) => id)].join(" ") });
     changeSteps(copy.block, ["end-update"], () => ({ only: awaited.map(({ name }) => name) }));
     return last.address;

@@ -65,7 +65,7 @@ export interface StackPart {
  * @param included from `withAwaited`
  * @param hasPending whether that plan changes other services or jobs
  * @param leaving the services and jobs that it removes
- * @param starts false leaves out the steps that follow a start, such as the wait for the routes
+ * @param starts false leaves out the provisioners that follow a start, such as the wait for the routes
  */
 export function stackPart(
   whole: Template,
@@ -152,7 +152,7 @@ function scopeOf(
   const comesAlong = ({ address, action, type, cluster, block, metadata }: Change): boolean => {
     if (metadata.isGuard) return true;
     if (ofOthers.has(blockOf(address))) return false;
-    // This step records the links of all tasks as deployed.
+    // This provisioner records the links of all tasks as deployed.
     if (hasPending && "policies" in ((block?.triggers ?? {}) as Block)) return false;
     if (type === "null_resource" && following.has(address)) return starts;
     return (action === "create" || action === "update") && (cluster !== undefined || FRONT.test(type));
@@ -172,7 +172,7 @@ function keepOutputs(template: Template, targets: readonly string[]): void {
 }
 
 function markAsPartial(block: Block): void {
-  // It lacks the last step, which would stop a renamed service.
+  // It lacks the last provisioner, which would stop a renamed service.
   changeSteps(block, ["remove-task"], () => ({ declared: undefined }));
   changeSteps(
     block,

@@ -46,7 +46,7 @@ export function oldVersionNotes(outdated: readonly Job[]): string[] {
   ];
 }
 
-/** A copy of a stack in which these services and jobs are installed without a start, and do not wait for the held uploads. */
+/** A copy of a stack in which these services and jobs are installed without a start, and do not wait for suspended uploads. */
 export function withoutStarts(whole: Template, idle: readonly Job[], held: readonly Change[]): Template {
   const template = JSON.parse(JSON.stringify(whole)) as Template;
   const copies = new Map(resourcesOf(template).map((one) => [one.address, one]));

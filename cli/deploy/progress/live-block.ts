@@ -7,7 +7,7 @@ export interface Screen {
   write(text: string): unknown;
 }
 
-/** The order in which rows get room if not all fit. */
+/** The order in which rows are shown if not all fit. */
 const URGENCY: readonly Row["state"][] = ["failed", "active", "waiting", "done"];
 
 /** Number of lines that the last block may have even on a small screen, which then scrolls. */

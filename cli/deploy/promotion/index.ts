@@ -104,7 +104,7 @@ export class Promotion {
     };
   }
 
-  /** Downloads the chosen images that the target's masters lack, and passes all to the steps of the next apply. */
+  /** Downloads the chosen images that the target's masters lack, and passes all to the next apply's provisioners. */
   public async provide(): Promise<void> {
     const promoted: Record<string, PromotedImages[string]> = {};
     for (const [tag, { image, digest, isMissing }] of this.images) {
@@ -128,7 +128,7 @@ export class Promotion {
   }
 }
 
-/** The digests by tag, for each deployed cluster of a stack. One that does not answer counts as empty, and its step checks again. */
+/** The digests by tag, for each deployed cluster of a stack. One that does not respond counts as empty; its provisioner checks again. */
 async function storedDigests(planned: PlannedStack, signal: AbortSignal) {
   const all = new Map<string | undefined, ReadonlyMap<string, string>>();
   for (const output of await deployedClusters(planned, signal)) {

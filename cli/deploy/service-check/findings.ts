@@ -1,4 +1,4 @@
-/** Compares the answers of the masters with the services and jobs of a program. */
+/** Compares the masters' responses with the services and jobs of a program. */
 import { isTag } from "../../../machines/protocol/pin-format";
 import type { Cause } from "../../../machines/protocol/requests/operations";
 import { shortDigest } from "../../../client/cluster/pins";

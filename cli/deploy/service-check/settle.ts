@@ -8,7 +8,7 @@ const DOWN_SEC = 100;
 /** Time in seconds for the election of a leader, or the restart of a launcher. */
 const ELECTION_SEC = 45;
 
-/** Seconds between two questions. A service that was down must stay healthy for this long, because one that keeps crashing runs now and then. */
+/** Seconds between two queries. A service that was down must stay healthy for this long, because one that keeps crashing runs now and then. */
 const PAUSE_SEC = 5;
 
 /** The masters of a cluster, and the time. */
@@ -33,7 +33,7 @@ export function isWorking({ replicas }: MasterAnswer): boolean {
   return replicas?.every((replica) => !replica.launcher_down) ?? false;
 }
 
-/** Asks the masters until everything runs, or a problem has lasted for too long. If nothing is wrong, it asks only once. */
+/** Polls the masters until everything runs, or a problem has lasted for too long. If nothing is wrong, it polls only once. */
 export async function settle(expected: readonly Expected[], watch: Watch): Promise<Outcome> {
   const began = watch.now();
   let [workedAt, reported] = [began, ""];
@@ -62,7 +62,7 @@ export async function settle(expected: readonly Expected[], watch: Watch): Promi
   }
 }
 
-/** A service that had a problem counts as healthy only if the same tasks were healthy at the last question too. */
+/** A service that had a problem counts as healthy only if the same tasks were healthy at the last query too. */
 function withHistory(now: Finding, before?: Finding): Finding {
   if (before === undefined || now.isStopped || now.problem?.kind === "definition") return now;
   if (now.runs !== before.runs && now.problem?.kind !== "down")

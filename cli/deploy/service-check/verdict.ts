@@ -1,4 +1,4 @@
-/** Puts the state of a cluster into words, with the commands to run next. */
+/** Describes the state of a cluster, with the commands to run next. */
 import { stoppedRemark } from "../../../machines/protocol/requests/operations";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { MasterAnswer } from "./ask-masters";
@@ -25,7 +25,7 @@ export interface Verdict {
 /** Number of services for which commands that show the cause are listed. */
 const EXPLAINED = 3;
 
-/** The verdict on one cluster. */
+/** The report on one cluster. */
 export function verdictOf({ answers, findings }: Outcome, advice: Advice): Verdict {
   const faults = answers.filter((one) => !isWorking(one)).map((one) => masterFault(one, advice));
   if (findings === undefined)

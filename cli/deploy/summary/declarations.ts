@@ -6,14 +6,14 @@ export type { Declaration };
 /** The services and jobs of a cluster, by their names. */
 export type Declarations = ReadonlyMap<string, Declaration>;
 
-/** The answers by the names of their clusters. It lacks those whose masters were not asked, and has undefined if they did not answer. */
+/** By the clusters' names. It lacks those whose masters were not queried, and has undefined if they did not respond. */
 export type Answers = ReadonlyMap<string | undefined, Declarations | undefined>;
 
 /**
- * Combines the answers of all masters. One that is new, or has missed a deploy, knows less, so the newest declaration counts.
+ * Combines the responses of all masters. One that is new, or has missed a deploy, knows less, so the newest declaration counts.
  *
- * @param answers undefined for a master that did not answer
- * @returns undefined unless at least half of them have answered
+ * @param answers undefined for a master that did not respond
+ * @returns undefined unless at least half of them have responded
  */
 export function agreed(answers: readonly (readonly Declaration[] | undefined)[]): Declarations | undefined {
   const lists = answers.filter((list) => list !== undefined);

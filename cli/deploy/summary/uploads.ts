@@ -12,7 +12,7 @@ import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Change, triggersOf } from "./changes";
 import type { Summary } from "./summary";
 
-/** An upload, with the answer of its agent. */
+/** An upload, with its agent's response. */
 export interface AskedUpload extends Pick<DeclaredUpload, "address" | "asset"> {
   readonly manifest: Pick<UploadManifest, "name" | "total">;
   /** `new` if its volume is not deployed yet. */

@@ -73,7 +73,7 @@ function probe(origin: string, network: Network): Promise<Reply> {
   return network.request(`${origin}${STATE_PATH}`, ["--insecure"]);
 }
 
-/** The application's own answers are fine, also a 401, 403 or 404. */
+/** The application's own responses are fine, also a 401, 403 or 404. */
 async function answerCauses(
   { status = 0, text }: Reply,
   site: Site,

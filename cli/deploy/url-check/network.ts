@@ -21,7 +21,7 @@ const MOST_BYTES = 131_072;
 export interface Reply {
   /** HTTP status; undefined without an answer. */
   readonly status?: number;
-  /** The start of the answer, with its headers. */
+  /** The start of the response, with its headers. */
   readonly text: string;
   /** Exit code of curl, and its message. */
   readonly code?: number;

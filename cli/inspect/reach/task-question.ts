@@ -23,10 +23,10 @@ export interface Target extends Port {
   readonly name: string;
 }
 
-/** The answer for one port. */
+/** The result for one port. */
 export interface Answer {
   readonly outcome: Outcome;
-  /** The verdict, and indented lines with the fix. */
+  /** The outcome, and indented lines with the fix. */
   readonly lines: readonly string[];
 }
 
@@ -66,7 +66,7 @@ export function clustersWith(clusters: readonly Cluster[], names: readonly strin
 }
 
 /**
- * An answer for the port of the target. If it names none, one for each port of that task.
+ * A result for the port of the target. If it names none, one for each port of that task.
  *
  * @throws Error if the cluster lacks the first task
  */

@@ -19,7 +19,7 @@ export function wayLines({ name, ways, sharedWays, hasOwnHosts }: Cluster, to?: 
   return lines.length === 0 ? [] : [`cluster ${name}: the ways from outside`, ...lines.sort()];
 }
 
-/** An answer for each way to the port of a task, or to any of its ports. */
+/** A result for each way to the port of a task, or to any of its ports. */
 export function answersFromOutside({ ways }: Cluster, { name, protocol, port }: Target): Answer[] {
   const found = ways.filter(
     (way) =>
