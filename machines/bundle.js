@@ -55,7 +55,7 @@ const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node26" };
 /** `cp` must work before a cluster's upgrade, when an agent has only the Node of its system. That of Ubuntu 22.04 is the oldest. */
 const IN_SESSIONS = { ...ON_MACHINES, target: "node12.22" };
-const PROVISIONERS = { name: "the steps", sources: PROVISIONER_SOURCES, target: "node26" };
+const PROVISIONERS = { name: "the provisioners", sources: PROVISIONER_SOURCES, target: "node26" };
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**

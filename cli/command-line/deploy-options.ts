@@ -102,7 +102,7 @@ If your program has an Environment, "all" means production. Name another environ
 
 /** The help on interrupts and exit codes of a command that changes something. */
 export const APPLY_HELP = `
-After Ctrl-C, Terraform ends its running steps and writes its state. Run the command again to continue.
+After Ctrl-C, Terraform ends its running work and writes its state. Run the command again to continue.
 
 Exit codes:
   0    done

@@ -37,7 +37,7 @@ Needs Linux with user namespaces (or root), bash, curl, jq, ssh, openssl, ip, fl
 no network except to download private copies of Terraform, jq and ip if they are not on PATH.
 
 Exit codes:
-  0  every step had the expected result, and nothing is left
+  0  every phase had the expected result, and nothing is left
   1  a step failed or was interrupted, something is left, or an argument is wrong
 
 Examples:

@@ -23,7 +23,7 @@ export interface RunOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Text for its standard input. */
   readonly input?: string;
-  /** Makes Terraform end its running provisioners, write its state, and exit. */
+  /** Makes Terraform end its running work, write its state, and exit. */
   readonly signal: AbortSignal;
   /** Called with each line of both outputs. */
   readonly onLine?: (line: string) => void;

@@ -66,7 +66,7 @@ export class SafeStop {
     if (this.applying === undefined) return this.tell("stopping");
     this.tell(
       isFirst
-        ? "stopping: Terraform ends its running steps, and writes its state"
+        ? "stopping: Terraform ends its running work, and writes its state"
         : `Terraform is still stopping. To end it at once, which can leave machines that no state knows: kill -9 ${this.applying}`,
     );
   }

@@ -61,7 +61,7 @@ export async function supervise(
   child.stderr?.on("data", (data: Buffer) => (chunks.push(data), process.stderr.write(data)));
   interruptOnAbort(child, folder, stop.signal);
   stop.signal.addEventListener("abort", () => {
-    if (changes) tell(`${stack}: Terraform ends its running steps in the background, and writes its state`);
+    if (changes) tell(`${stack}: Terraform ends its running work in the background, and writes its state`);
   });
 
   const [code] = (await once(child, "close")) as [number | null];

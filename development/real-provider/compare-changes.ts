@@ -34,7 +34,7 @@ export async function compareChanges(
       const [expected, found] = await Promise.all(ask.map((verdictOf) => verdictOf(changed)));
       if (path === "" && expected !== "unchanged") {
         throw new Error(
-          `${address}: without a change, the real provider's verdict must be unchanged, got ${expected}`,
+          `${address}: without a change, the real provider's decision must be unchanged, got ${expected}`,
         );
       }
       if (expected !== found) {

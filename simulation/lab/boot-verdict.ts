@@ -70,7 +70,7 @@ function words(verdict: BootVerdict | undefined): [string, string] {
   const { errors, node } = verdict;
   return [
     errors.length === 0 ? "done" : "error",
-    node === undefined ? "no verdict" : node.ok ? "ok" : "not ok",
+    node === undefined ? "no result" : node.ok ? "ok" : "not ok",
   ];
 }
 

@@ -106,7 +106,7 @@ export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
   interrupted: {
     description: "Ctrl-C once half of the services run",
     outcome: "fails",
-    texts: ["Terraform ends its running steps, and writes its state"],
+    texts: ["Terraform ends its running work, and writes its state"],
     interruptAfter: 8,
   },
 };

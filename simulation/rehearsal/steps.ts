@@ -61,7 +61,7 @@ export class Play {
       if (this.interrupt.happened) return false;
       const asExpected = await this.step(step, play);
       if (!asExpected) {
-        print(`The step "${step}" did not have the expected result.`);
+        print(`The phase "${step}" did not have the expected result.`);
         return false;
       }
     }

@@ -209,7 +209,7 @@ it.each([
   const shown = printed(terminal);
 
   await shown("cdktf has exited");
-  await shown("shop: Terraform ends its running steps in the background, and writes its state");
+  await shown("shop: Terraform ends its running work in the background, and writes its state");
   for (const name of [file, "go"].filter(Boolean)) writeFileSync(path("shop", name), "");
   await shown(message);
   terminal.stdin.end("\n");

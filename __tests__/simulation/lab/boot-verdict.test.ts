@@ -32,7 +32,7 @@ describe("verdictLines", () => {
       "machine   address    cloud-init    node",
       "master-1  10.0.0.4   done          ok",
       "agent-1   10.0.16.4  error         not ok",
-      "agent-2   10.0.32.4  done          no verdict",
+      "agent-2   10.0.32.4  done          no result",
       "agent-3   10.0.16.5  not finished",
       "agent-1: cloud-init: scripts-user failed",
       "agent-1: mesos failed: no package",

@@ -177,7 +177,7 @@ export class Machine {
     const wait = reserveTurns(recordsFolder(), this.record, count);
     if (wait === 0) return;
     progress(
-      `${this.record} limits connections by ufw: waiting ${Math.ceil(wait / 1000)} s for a turn; ` +
+      `${this.record} limits connections by ufw: waiting ${Math.ceil(wait / 1000)} s to connect; ` +
         "it is faster after, there: sudo ufw prepend allow from YOUR_ADDRESS",
     );
     await sleep(wait);

@@ -158,7 +158,7 @@ describe("check-host-keys", () => {
     expect(await run()).toEqual({
       code: 0,
       stdout: "",
-      stderr: expect.stringMatching(/^i-1 limits connections by ufw: waiting \d+ s for a turn;/) as string,
+      stderr: expect.stringMatching(/^i-1 limits connections by ufw: waiting \d+ s to connect;/) as string,
     });
     expect(sandbox.calls("sleep")).toHaveLength(1);
     expect(record()).toBe(`${HEADING}i-1 ${ECDSA}\n`);
