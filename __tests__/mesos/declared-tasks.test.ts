@@ -97,14 +97,14 @@ describe("the tasks of a cluster", () => {
   it("are warned of when their sums fit, but no way to place them is found", () => {
     expect(warnings({ web: { replicas: 4, cpus: 1.5, updateStrategy: UpdateStrategy.STOP_FIRST } })).toEqual([
       "in total, the tasks fit on 3 agents of 2 cpus and 6144 MiB, but no way was found to place them all: " +
-        'no agent has room left for "web", which may wait for an offer forever; use smaller tasks, or more or larger agents',
+        'no agent has capacity left for "web", which may wait for an offer forever; use smaller tasks, or more or larger agents',
     ]);
     expect(warnings({ web: { replicas: 14, cpus: 0.4 } })).toEqual([]);
   });
 
   it("are warned of when an update finds no place for a second replica of the largest", () => {
     expect(warnings({ web: { replicas: 3, cpus: 1.5 } })).toEqual([
-      expect.stringContaining('no agent has room left for "web"'),
+      expect.stringContaining('no agent has capacity left for "web"'),
     ]);
   });
 });

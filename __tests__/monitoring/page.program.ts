@@ -163,7 +163,7 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
 
     await expectProblem(
       `Agent ${AGENTS[0]} does not answer`,
-      "Its tasks move to other agents, if these have room. Tasks with these volumes are down until it is back: db-data",
+      "Its tasks move to other agents, if these have capacity. Tasks with these volumes are down until it is back: db-data",
       "status",
     );
     await shows(`Agent ${AGENTS[0]} lost`, `db-data ${AGENTS[0]} is away`);

@@ -108,7 +108,7 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
           since: "Jan 1 00:01 UTC",
           next: "npx cdktf-mesos status",
           affects:
-            "Its tasks move to other agents, if these have room. Tasks with these volumes are down until it is back: db-data",
+            "Its tasks move to other agents, if these have capacity. Tasks with these volumes are down until it is back: db-data",
           hint: "Start the machine. If it does not come back on AWS, replace it with: npx cdktf-mesos replace",
         }),
       ],

@@ -23,7 +23,7 @@ export function requireFinishedReplacement(upload: TerraformResource, cluster: s
     upload,
     "precondition",
     `try(timecmp(${end}, plantimestamp()) < 0, true)`,
-    "The replacement of a master was interrupted, so a deploy could run completed steps again and start stopped services. First repeat " +
+    "The replacement of a master was interrupted, so a deploy could repeat one-off tasks and start stopped services. First repeat " +
       `that replace or renew command. If the old master is still there, or to deploy without its records, delete this file:\n  \${${file}}`,
   );
 }

@@ -28,7 +28,7 @@ export const MACHINE_ALERTS: readonly Alert[] = [
     after: "90s",
     summary: `Agent ${WHO} does not answer`,
     affects:
-      `Its tasks move to other agents, if these have room{{ range $i, $one := ${VOLUMES} }}` +
+      `Its tasks move to other agents, if these have capacity{{ range $i, $one := ${VOLUMES} }}` +
       "{{ if $i }},{{ else }}. Tasks with these volumes are down until it is back:{{ end }} {{ $one.Labels.volume }}{{ end }}",
     next: `${COMMAND} status`,
     hint: `Start the machine. If it does not come back on AWS, replace it with: ${COMMAND} replace`,
@@ -40,7 +40,7 @@ export const MACHINE_ALERTS: readonly Alert[] = [
     after: "20m",
     explained: { all: `agent:lost == 1 or ${NO_LEADER}` },
     summary: "The cluster has fewer agents than declared",
-    affects: "Tasks with volumes on a missing agent are down, and others may lack room",
+    affects: "Tasks with volumes on a missing agent are down, and others may lack capacity",
     next: `${COMMAND} status`,
     hint: "This is normal while an agent reboots or is replaced. If you have removed one, deploy the stack with the monitoring too.",
   },

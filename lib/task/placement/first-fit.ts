@@ -10,7 +10,7 @@ export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): 
   if (unplaced === undefined) return undefined;
   return (
     `in total, the tasks fit on ${kindsOf(agents).map(kindText).join(" and ")}, but no way was ` +
-    `found to place them all: no agent has room left for ${JSON.stringify(unplaced.taskName)}, which may wait for an ` +
+    `found to place them all: no agent has capacity left for ${JSON.stringify(unplaced.taskName)}, which may wait for an ` +
     "offer forever; use smaller tasks, or more or larger agents"
   );
 }
