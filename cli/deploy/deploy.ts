@@ -1,7 +1,7 @@
 import { withPins } from "../../client/cluster/pins";
 import { refuseUnfinishedRecovery } from "../../client/cluster/state-copy";
 import { projectEnvironments } from "../../client/stacks/stack-files";
-import { migrate, needsMigration } from "../migration";
+import { migrate, needsMigration } from "../migration/migrate";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";

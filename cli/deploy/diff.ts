@@ -1,4 +1,4 @@
-import { type Migration, needsMigration, planMigration, requireNoRefusals } from "../migration";
+import { type Migration, needsMigration, planMigration, requireNoRefusals } from "../migration/migrate";
 import { COMMAND, print } from "../../client/terminal/print";
 import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import { showPlan } from "./apply";
