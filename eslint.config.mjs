@@ -84,7 +84,7 @@ const LAYERS = {
 /** Folders that use all of these layers, so no layer may import them. */
 const USERS = {
   lib: ["client", "simulation", "cli", "development"],
-  client: ["simulation", "cli/(?!migration/)[a-z-]+", "development"],
+  client: ["simulation", "cli", "development"],
   simulation: ["cli", "development"],
   cli: ["development"],
   development: [],
@@ -209,11 +209,30 @@ const noLiteralSpread = {
   }),
 };
 
+/** Refuses any path into `cli/migration` but that of its index, also in `require`. */
+const oneMigrationEntry = {
+  create: (context) => ({
+    [String.raw`Literal[value=/^\.\.?\x2f(.*\x2f)?migration\x2f/]`]: (node) =>
+      context.report({
+        node,
+        message: "the migration has one entry; export this from cli/migration/index.ts",
+      }),
+  }),
+};
+
 export default tseslint.config(
   { ignores: generated },
   ...tseslint.configs.strict,
   {
-    plugins: { local: { rules: { "no-import-cycle": noImportCycle, "no-literal-spread": noLiteralSpread } } },
+    plugins: {
+      local: {
+        rules: {
+          "no-import-cycle": noImportCycle,
+          "no-literal-spread": noLiteralSpread,
+          "one-migration-entry": oneMigrationEntry,
+        },
+      },
+    },
     rules: {
       "local/no-literal-spread": "error",
       "max-lines-per-function": ["error", { max: 60, skipBlankLines: true, skipComments: true }],
@@ -226,6 +245,7 @@ export default tseslint.config(
     files: ["{lib,machines,client,cli,simulation,development,__tests__/drills}/**/*.{ts,js,mjs}"],
     rules: { "local/no-import-cycle": "error" },
   },
+  { files: ["{cli,development}/**/*.ts"], rules: { "local/one-migration-entry": "error" } },
   {
     files: ["lib/**/*.{ts,mjs}"],
     rules: {

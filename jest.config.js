@@ -9,6 +9,7 @@ const COMMON = {
   roots: ["<rootDir>/__tests__"],
   testEnvironment: "<rootDir>/__tests__/support/jest-environment.js",
   runtime: "<rootDir>/__tests__/support/jest-runtime.js",
+  setupFiles: ["<rootDir>/__tests__/support/old-formats.ts"],
   moduleFileExtensions: ["ts", "js", "json", "node"],
   // These packages are ES modules, which Jest cannot require.
   transform: { "\\.ts$|/node_modules/(commander|fast-check)/.+\\.js$": ["@swc/jest", SWC] },

@@ -28,8 +28,8 @@ const PROVISIONER_SOURCES = [
   "client/terraform/interrupted-terraform.ts",
   "lib/contracts",
   "machines/protocol",
-  "cli/migration/old-records.ts",
-  "cli/migration/old-removals.ts",
+  "cli/bin/provisioners.ts",
+  "cli/migration",
 ];
 /** The scripts that the provisioners run or send, each made of these files. */
 const PROVISIONER_SCRIPTS = {
@@ -55,7 +55,14 @@ const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 const ON_MACHINES = { name: "the launcher", sources: SOURCES, target: "node26" };
 /** `cp` must work before a cluster's upgrade, when an agent has only the Node of its system. That of Ubuntu 22.04 is the oldest. */
 const IN_SESSIONS = { ...ON_MACHINES, target: "node12.22" };
-const PROVISIONERS = { name: "the provisioners", sources: PROVISIONER_SOURCES, target: "node26" };
+/** The parts that `cli/migration/index.ts` loads only for commands. They would bring all of `cli` along. */
+const ONLY_COMMANDS = ["./migrate", "./old-commands-recover"];
+const PROVISIONERS = {
+  name: "the provisioners",
+  sources: PROVISIONER_SOURCES,
+  target: "node26",
+  external: ONLY_COMMANDS,
+};
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
@@ -138,9 +145,9 @@ function filesOf(path) {
  * @param {Record<string, string>} entryPoints
  * @param {string} outdir
  * @param {boolean} isLean whether to leave out blanks: a group that AWS scales pays for the size of its files
- * @param {{ name: string, sources: string[], target: string }} kind
+ * @param {{ name: string, sources: string[], target: string, external?: string[] }} kind
  */
-function bundle(entryPoints, outdir, isLean, { name, sources, target } = ON_MACHINES) {
+function bundle(entryPoints, outdir, isLean, { name, sources, target, external } = ON_MACHINES) {
   const { metafile } = require("esbuild").buildSync({
     absWorkingDir: REPOSITORY,
     entryPoints,
@@ -151,6 +158,7 @@ function bundle(entryPoints, outdir, isLean, { name, sources, target } = ON_MACH
     bundle: true,
     platform: "node",
     target,
+    external,
     metafile: true,
     logLevel: "silent",
   });
@@ -183,7 +191,7 @@ if (require.main === module) {
     );
     bundle({ backup: "machines/agent/backups/main.ts" }, join(folder, "backup"), true);
     const local = join(folder, "provisioners");
-    bundle({ main: "client/cluster/provisioners/main.ts" }, join(local, "steps"), false, PROVISIONERS);
+    bundle({ main: "cli/bin/provisioners.ts" }, join(local, "steps"), false, PROVISIONERS);
     // The project around the stack's folder may declare its files to be ES modules.
     fs.writeFileSync(join(local, "steps/package.json"), '{ "type": "commonjs" }\n');
     fs.mkdirSync(join(local, "bin"), { recursive: true });

@@ -1,9 +1,10 @@
-/** The program `cdktf-mesos`. The other two in this folder are aliases of it. */
+/** The program `cdktf-mesos`. The other two in `tools/bin` are aliases of it. */
 import { readFileSync } from "node:fs";
 import { Command, type CommanderError, program } from "commander";
 import { addClusterOptions, commandIn } from "../command-line/cluster-options";
 import { withAdvice } from "../command-line/compose-habits";
 import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
+import { provideOldFormats } from "../../client/cluster/old-formats";
 import { nameStacks } from "../../client/stacks/environments";
 import { requireOneEnvironment } from "../../client/stacks/stack-files";
 import { COMMAND, ignoreClosedOutput, IS_SHOP_ALIAS, progress } from "../../client/terminal/print";
@@ -23,6 +24,7 @@ exit codes of each. 0 always means success; other codes differ by command.`;
  * @param usualKind decides the exit code if no command is named
  */
 export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
+  provideOldFormats(() => (require("../migration") as typeof import("../migration")).OLD_FORMATS);
   const named = commandIn(process.argv.slice(2));
   const chosen = COMMANDS.find((one) => one.name === named);
   const kind = chosen?.kind ?? usualKind;

@@ -1,7 +1,7 @@
 import { withPins } from "../../client/cluster/pins";
 import { refuseUnfinishedRecovery } from "../../client/cluster/state-copy";
 import { projectEnvironments } from "../../client/stacks/stack-files";
-import { migrate, needsMigration } from "../migration/migrate";
+import { loadMigration } from "../migration";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
@@ -12,7 +12,7 @@ import { JobCapacity } from "./job-capacity";
 import { checkImages } from "./missing-images";
 import { moveStates } from "./move-states";
 import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
-import { type PlanOptions, StackPlanner } from "./plan-stack";
+import { needsMigration, type PlanOptions, StackPlanner } from "./plan-stack";
 import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
 import { Results } from "./progress/results";
 import { withPromotion } from "./promotion";
@@ -77,7 +77,7 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
     } catch (error) {
       // The migration deploys whole stacks, so any other deploy ends with the gate's advice.
       if (!needsMigration(error) || choice.services.size > 0 || flags.length > 0) throw error;
-      const migrated = await migrate(session, options, names);
+      const migrated = await loadMigration().migrate(session, options, names);
       const others = runners.filter(({ name }) => !migrated.includes(name));
       if (others.length > 0) await deployStacks(session, others, options, names, choice, session.endChanges);
     }

@@ -1,10 +1,10 @@
-import { type Migration, needsMigration, planMigration, requireNoRefusals } from "../migration/migrate";
+import { loadMigration, type Migration } from "../migration";
 import { COMMAND, print } from "../../client/terminal/print";
 import { lacksRemoteState } from "../../client/terraform/run-terraform";
 import { showPlan } from "./apply";
 import { type Choice, readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
-import { type PlanOptions, StackPlanner } from "./plan-stack";
+import { needsMigration, type PlanOptions, StackPlanner } from "./plan-stack";
 import { withPromotion } from "./promotion";
 import { inSession, type Session, type SessionOptions } from "./session";
 import { askAgents, askMasters, summarize } from "./summary";
@@ -39,6 +39,7 @@ async function diffStacks(session: Session, choice: Choice, options: DiffOptions
   const migrates = (name: string) => migration?.stacks.some(({ stack }) => stack.name === name) === true;
   const unlessOld = async (error: unknown): Promise<undefined> => {
     if (!needsMigration(error) || migration !== undefined) throw error;
+    const { planMigration, requireNoRefusals } = loadMigration();
     migration = await planMigration(session);
     if (!options.json) migration.lines.forEach(print);
     requireNoRefusals(migration);

@@ -1,7 +1,10 @@
 /** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
+import { oldFormats } from "../../client/cluster/old-formats";
 import { clustersWithoutSecret } from "../../client/cluster/state-copy";
 import { type Block, type Template, stepsIn } from "../../client/stacks/template";
+import { TerraformFailure } from "../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
+import { ERROR_CODES } from "../../lib/contracts/condition-marks";
 import type { Choice } from "./chosen-services";
 import { refuseLostData } from "./kept-data";
 import { leftAtDeploy } from "./leftovers";
@@ -18,7 +21,6 @@ import { type Change, changesOf, resourcesOf, uploadsAmendments } from "./summar
 import { askKnownImages } from "./summary/images";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { UnfinishedMoves } from "./unfinished-moves";
-import { refuseRenamedCluster } from "../migration/renamed-cluster";
 
 /** Options of `deploy` and `diff` that add to a plan. */
 export interface PlanOptions extends PromotionOptions {
@@ -60,7 +62,7 @@ export class StackPlanner {
       return { ...(await runner.planVariant(lenient, {}, signal)), template: runner.template };
     }
     const planned = await runner.plan(false, signal, [], this.repaired(runner));
-    refuseRenamedCluster(planned.plan);
+    oldFormats().refuseRenamedCluster(planned.plan);
     return { ...planned, warnings: await refuseLostData(planned) };
   }
 
@@ -152,4 +154,9 @@ export function repairedResources(template: Template): string[] {
       return uploadsAmendments(one) || (isOurs && "repair" in ((one.block?.triggers ?? {}) as Block));
     })
     .map(({ address }) => address);
+}
+
+/** Whether Terraform has refused a plan at the gate of an earlier format. */
+export function needsMigration(error: unknown): boolean {
+  return error instanceof TerraformFailure && error.hasCode(ERROR_CODES.oldFormat);
 }

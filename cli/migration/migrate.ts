@@ -5,7 +5,6 @@ import { checkServices } from "../deploy/service-check";
 import type { Session } from "../deploy/session";
 import type { Block } from "../../client/stacks/template";
 import { COMMAND, print, progress } from "../../client/terminal/print";
-import { TerraformFailure } from "../../client/terraform/run-terraform";
 import { closedGates } from "./gate";
 import { lockCluster } from "./scripts";
 import { Machines } from "./machines";
@@ -20,7 +19,6 @@ import { Stack } from "./stack";
 import { storedState } from "./state";
 import { migrateAll, type MigratedCluster, type MigratedStack } from "./steps";
 import { measureOn, surveyCluster } from "./survey";
-import { ERROR_CODES } from "../../lib/contracts/condition-marks";
 
 /** A migration that has changed nothing yet. */
 export interface Migration {
@@ -34,11 +32,6 @@ interface PlannedCluster extends MigratedCluster {
   readonly machines: Machines;
   readonly lines: readonly string[];
   readonly refusals: readonly string[];
-}
-
-/** Whether Terraform has refused a plan at the gate. */
-export function needsMigration(error: unknown): boolean {
-  return error instanceof TerraformFailure && error.hasCode(ERROR_CODES.oldFormat);
 }
 
 /** @throws Error if a machine does not answer; TerraformFailure if a plan fails */

@@ -5,7 +5,6 @@ import type { BackupCommand } from "../../machines/protocol/requests/reports";
 import type { ReplicaStatus } from "../../machines/protocol/requests/status";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { hasNoLauncher } from "../../client/cluster/launcher/entry-point";
-import type { Ask } from "../../client/cluster/launcher/masters";
 import { LauncherError } from "../../client/cluster/launcher/session";
 import { onHost } from "../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../client/cluster/ssh/ssh-args";
@@ -72,22 +71,24 @@ const SCRIPTS: Scripts = {
   },
 };
 
-/** Uses the scripts on a master that lacks the launcher's interface. */
-export function withOldLaunchers(cluster: DeployedCluster, ask: Ask): Ask {
-  return (host, request, params, listeners) =>
-    ask(host, request, params, listeners).catch(async (error: LauncherError) => {
-      const script = SCRIPTS[request];
-      if (error.code !== "no-launcher" || script === undefined) throw error;
-      const run: Shell = async (command) => {
-        const line = `sudo test -e ${LAUNCHER_DIRECTORY}/bin/status || exit 127; ${command}`;
-        const { status, stdout, stderr } = await onHost(cluster, host, line);
-        if (status === 0) return stdout;
-        throw hasNoLauncher(status, stderr) ? error : new LauncherError(host, codeOf(status, stderr), stderr);
-      };
-      return script(run, params).catch((failure: Error) => {
-        throw failure instanceof LauncherError ? failure : new LauncherError(host, "failed", failure.message);
-      });
-    });
+/** Uses the scripts on the master that has failed with `error`, because it lacks the launcher's interface. */
+export async function requestOldLauncher<Name extends RequestName>(
+  cluster: DeployedCluster,
+  request: Name,
+  params: ParamsOf<Name>,
+  error: LauncherError,
+): Promise<ResultOf<Name>> {
+  const [script, { host }] = [SCRIPTS[request], error];
+  if (script === undefined) throw error;
+  const run: Shell = async (command) => {
+    const line = `sudo test -e ${LAUNCHER_DIRECTORY}/bin/status || exit 127; ${command}`;
+    const { status, stdout, stderr } = await onHost(cluster, host, line);
+    if (status === 0) return stdout;
+    throw hasNoLauncher(status, stderr) ? error : new LauncherError(host, codeOf(status, stderr), stderr);
+  };
+  return script(run, params).catch((failure: Error) => {
+    throw failure instanceof LauncherError ? failure : new LauncherError(host, "failed", failure.message);
+  });
 }
 
 function codeOf(status: number, stderr: string): LauncherError["code"] {

@@ -1,16 +1,10 @@
 /** The states of earlier releases have three resources for the guard on data. One remembers removed services, as the masters do now. */
+import type { StoredRecord } from "../../client/cluster/old-formats";
 import { recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
 
 /** Whether an address is that of one of them. */
 export const isFormerGuard = (address: string): boolean =>
   /^terraform_data\.[\w-]+_Data(?:Check|Gate|Memory)_[\dA-F]{8}$/.test(address);
-
-/** A `terraform_data` in a state. */
-export interface StoredRecord {
-  readonly address: string;
-  readonly input?: unknown;
-  readonly trigger?: unknown;
-}
 
 /** The services that such a state remembers beside those of a record. The next deploy gives them to the masters. */
 export function formerServices(record: StoredRecord, all: readonly StoredRecord[]): ServiceData[] {

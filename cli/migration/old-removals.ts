@@ -15,7 +15,7 @@ function firstOf(root: string, ...calls: readonly (readonly string[])[]): string
 const wordOf = ({ id, stack }: Owner): string => `${id}/${stack}`;
 
 /** The oldest launchers know no owners. */
-export function oldRemoveTask(root: string, name: string, owner: Owner, successor?: Successor): string {
+export function removeTask(root: string, name: string, owner: Owner, successor?: Successor): string {
   const removal = [
     "release-service",
     name,
@@ -30,10 +30,15 @@ export function oldRemoveTask(root: string, name: string, owner: Owner, successo
   return successor ? stop : `rm -f ${files.join(" ")}; ${stop}`;
 }
 
-export function oldUninstall(root: string, owner: Owner, declared: readonly string[]): string {
+export function uninstallLauncher(root: string, owner: Owner, declared: readonly string[]): string {
   return firstOf(root, ["uninstall-launcher", wordOf(owner), ...declared]);
 }
 
-export function oldDrain(root: string, address: string): string {
+export function drainAgent(root: string, address: string): string {
   return firstOf(root, ["drain-agent", address]);
+}
+
+/** Failed deploys have left these in the user's home, and the migration does not remove them. */
+export function removeUploads({ id }: Owner): string {
+  return `rm -rf .cdktf-mesos/*.${shellWord(id)}.*`;
 }

@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
-import { refuseBeforeMigration } from "../../cli/migration/old-commands";
 import { attempt } from "../../lib/contracts/attempt";
 import { ENVIRONMENT_VARIABLE, environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
 import { environmentOfShell } from "../stacks/environments";
@@ -13,6 +12,7 @@ import type { VariableOptions } from "../terraform/variables";
 import type { DeployedCluster, DeployedProject } from "./deployed-cluster";
 import { jobNames } from "./jobs";
 import { type ClusterChoice, locateCluster, locateStack, withCurrentStacks } from "./locate-cluster";
+import { oldFormats } from "./old-formats";
 import { UnknownService } from "./service-names";
 import { withKeyAgents } from "./ssh/key-agent";
 import { StateCopies } from "./state-copy";
@@ -37,7 +37,7 @@ export async function cluster(): Promise<DeployedCluster> {
   requireSimulatedShell(project);
   await (provided ??= provideStateOf(project));
   const found = locateCluster(project, choice);
-  refuseBeforeMigration(found, program.args[0]);
+  if (found.migration) oldFormats().refuseBeforeMigration(found, program.args[0]);
   const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
   return withKeyAgents({ ...found, privateKeyFile });
 }

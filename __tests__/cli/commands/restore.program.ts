@@ -230,6 +230,7 @@ it("changes nothing if restic fails at the end, or there is nothing to restore",
 describe("as a process", () => {
   function start(options: object, variables = {}) {
     const code = `require.cache[require.resolve("./client/cluster/ssh/ssh-args")] = { loaded: true, exports: { sshArgs: () => [] } };
+      require("./client/cluster/old-formats").provideOldFormats(() => require("./cli/migration").OLD_FORMATS);
       const cluster = ${JSON.stringify(cluster)};
       require("./cli/commands/restore/files")
         .restoreFiles({ cluster, volume: cluster.volumes[0], services: ["postgres"] }, undefined, ${JSON.stringify(options)})

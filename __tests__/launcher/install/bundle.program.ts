@@ -16,7 +16,7 @@ describe("the launcher's bundle", () => {
 
   beforeEach(() => {
     clone = new Sandbox();
-    for (const path of ["machines", "lib/contracts", "client", "cli/migration", "tsconfig.json"])
+    for (const path of ["machines", "lib/contracts", "client", "cli/bin", "cli/migration", "tsconfig.json"])
       cpSync(join(REPOSITORY, path), clone.path(path), { recursive: true });
     // a copy, so that this clone has a cache of its own
     cpSync(join(REPOSITORY, "node_modules/esbuild"), clone.path("node_modules/esbuild"), { recursive: true });

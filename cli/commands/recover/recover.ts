@@ -10,7 +10,7 @@ import { commandLine } from "../../deploy/failure";
 import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { inSession, type Session } from "../../deploy/session";
 import type { Change } from "../../deploy/summary/changes";
-import { checkOldRecovery, oldFormatMarks, type OldRecovery } from "../../migration/old-commands-recover";
+import { loadOldRecovery, type OldRecovery } from "../../migration";
 import { pinsIn } from "../../../machines/protocol/backup-format";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
@@ -89,8 +89,11 @@ class Recovery {
       const living = answers.flatMap(({ host, kind }) => (kind === "node" ? host : []));
       const marks = new Map<StackRunner, string[]>();
       for (const runner of runners)
-        marks.set(runner, await oldFormatMarks(runner, cluster.name ?? "", living));
-      const sources = await this.ask(losses, await checkOldRecovery(runners, cluster.name ?? ""));
+        marks.set(runner, await loadOldRecovery().oldFormatMarks(runner, cluster.name ?? "", living));
+      const sources = await this.ask(
+        losses,
+        await loadOldRecovery().checkOldRecovery(runners, cluster.name ?? ""),
+      );
       // first, because a deploy would create empty volumes once the state lacks them
       await blockVolumes(cluster, losses);
       await this.forget(losses, marks);

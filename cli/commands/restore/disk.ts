@@ -5,7 +5,7 @@ import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { withLateStop } from "../../../client/cluster/volumes/volume-users";
 import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
-import { refuseSnapshotBeforeMigration } from "../../migration/old-commands";
+import { refuseSnapshotBeforeMigration } from "../../migration";
 import { COMMAND, progress } from "../../../client/terminal/print";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import type { RestoreOptions, Target } from "./files";

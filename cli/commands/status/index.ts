@@ -36,8 +36,7 @@ import {
 } from "../../../client/cluster/volumes/volume-states";
 import { clusterHelp } from "../../command-line/help";
 import { nameList } from "../../deploy/summary/name-list";
-import { migrationAdvice } from "../../migration/old-commands";
-import { refuseWhileHalted } from "../../migration/old-commands-status";
+import { migrationAdvice, refuseWhileHalted } from "../../migration";
 import { COMMAND, printReport, progress, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
 import { FAULT_WORDS, protectionRemarks, SCRIPT_WORDS, statusLines, TERMINAL_WORDS } from "./status-table";
@@ -200,7 +199,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   };
 }
 
-/** A launcher of an earlier version has none. */
+/** Rules only add remarks, so the status does without them if no master lists them. */
 async function currentRules(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],

@@ -19,7 +19,7 @@ import type { ResourceAction } from "./summary";
 import { SPEC_TRIGGER, withValues } from "../../../lib/contracts/spec-record";
 import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { parsed } from "../../../lib/contracts/attempt";
-import { isFormerGuard } from "../../migration/old-records";
+import { oldFormats } from "../../../client/cluster/old-formats";
 
 /** A resource of a plan, with its configuration. */
 export interface Change {
@@ -74,7 +74,7 @@ export function changesOf(plan: Plan, template: Template): Change[] {
       type,
       planned,
       block,
-      metadata: metadata.get(base) ?? (isFormerGuard(base) ? { isGuard: true } : {}),
+      metadata: metadata.get(base) ?? (oldFormats().isFormerGuard(base) ? { isGuard: true } : {}),
       action: actionOf(planned),
       before: masked(change.before ?? undefined, change.before_sensitive) as Values | undefined,
       after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,

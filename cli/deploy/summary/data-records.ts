@@ -9,7 +9,7 @@ import {
 } from "../../../lib/contracts/data-losses";
 import { COMMAND } from "../../../client/terminal/print";
 import type { DataRecords } from "../../../client/cluster/data-guard";
-import { formerServices, type StoredRecord } from "../../migration/old-records";
+import { oldFormats, type StoredRecord } from "../../../client/cluster/old-formats";
 import type { Change } from "./changes";
 import type { Summary } from "./summary";
 
@@ -23,7 +23,7 @@ export function dataRecordsOf(changes: readonly Change[]): (DataRecords & { read
   return changes.flatMap((record) => {
     const after = recordedServices(record.after?.input);
     if (after.length === 0) return [];
-    const earlier = formerServices(stored(record), changes.map(stored));
+    const earlier = oldFormats().formerServices(stored(record), changes.map(stored));
     return { cluster: record.cluster, before: recordedServices(record.before?.input), after, earlier };
   });
 }

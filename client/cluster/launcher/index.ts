@@ -1,9 +1,9 @@
 /** The launchers of a cluster, as commands use them. */
 import type { ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
-import { withOldLaunchers } from "../../../cli/migration/old-launcher";
 import type { DeployedCluster } from "../deployed-cluster";
+import { oldFormats } from "../old-formats";
 import { missingProgram } from "../ssh/run";
-import { Masters } from "./masters";
+import { type Ask, Masters } from "./masters";
 import { overSsh } from "./over-ssh";
 import { LauncherError, type Listeners } from "./session";
 import { overSessions } from "./sessions";
@@ -19,11 +19,19 @@ export function mastersOf(cluster: DeployedCluster, { isDetached = false } = {})
   const key = JSON.stringify({ ...cluster, volumes: undefined, isDetached }, (_name, value: unknown) =>
     value instanceof Map ? [...value] : value,
   );
-  const masters =
-    known.get(key) ??
-    new Masters(cluster.masters, withOldLaunchers(cluster, overSessions(overSsh(cluster, { isDetached }))));
+  const masters = known.get(key) ?? new Masters(cluster.masters, sender(cluster, isDetached));
   known.set(key, masters);
   return masters;
+}
+
+/** A master without the launcher's interface may still have the launcher of an earlier release. */
+function sender(cluster: DeployedCluster, isDetached: boolean): Ask {
+  const send = overSessions(overSsh(cluster, { isDetached }));
+  return (host, request, params, listeners) =>
+    send(host, request, params, listeners).catch((error: LauncherError) => {
+      if (error.code !== "no-launcher") throw error;
+      return oldFormats().requestOldLauncher(cluster, request, params, error);
+    });
 }
 
 /** Gives later callers new sessions. An open one would still run the code of a launcher that an apply has replaced. */

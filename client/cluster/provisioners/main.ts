@@ -1,4 +1,4 @@
-/** Runs the provisioner that the environment of a `local-exec` names. `machines/bundle.js` builds it into one file in the stack's folder. */
+/** Runs the provisioner that the environment of a `local-exec` names. */
 import { constants } from "node:os";
 import { withDiskAdvice } from "../../../machines/protocol/full-disk";
 import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/provisioner-format";
@@ -64,7 +64,7 @@ const STEPS: {
   "check-host-keys": checkHostKeys,
 };
 
-async function main(): Promise<void> {
+async function runProvisioner(): Promise<void> {
   const step = stepIn(process.env, "process");
   if (step === undefined) throw new Error(`${STEP_VARIABLE} is not set; only Terraform runs this program`);
   // The input may have secrets, which no other program needs.
@@ -74,27 +74,30 @@ async function main(): Promise<void> {
   await (needsLaunchers(name) ? runWithLaunchers(name, input) : STEPS[name](input));
 }
 
-// A signal ends the provisioner after its cleanup, unless that listens for it too.
-for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
-  process.on(
-    signal,
-    () => process.listenerCount(signal) === 1 && process.exit(128 + constants.signals[signal]),
-  );
-// Terraform may be gone before the provisioner has finished.
-for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+/** Takes over the process: its signals, its output and its exit code. */
+export function main(): void {
+  // A signal ends the provisioner after its cleanup, unless that listens for it too.
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+    process.on(
+      signal,
+      () => process.listenerCount(signal) === 1 && process.exit(128 + constants.signals[signal]),
+    );
+  // Terraform may be gone before the provisioner has finished.
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
 
-// Node would exit with 0 if a provisioner waited for something that can no longer happen.
-let hasEnded = false;
-process.once("beforeExit", () => hasEnded || process.exit(1));
-void main()
-  .catch(({ message }: Error) => {
-    if (message) progress(withDiskAdvice(message));
-    process.exitCode ||= 1;
-    return message;
-  })
-  .then((message) => {
-    // Only Terraform names the provisioner in an argument. Our command has an ending of its own.
-    if (!process.exitCode || process.argv[2] === undefined || process.env[EVENTS_VARIABLE]) return;
-    endingOf(failureEvents, message ?? "").forEach(progress);
-  })
-  .finally(() => (hasEnded = true));
+  // Node would exit with 0 if a provisioner waited for something that can no longer happen.
+  let hasEnded = false;
+  process.once("beforeExit", () => hasEnded || process.exit(1));
+  void runProvisioner()
+    .catch(({ message }: Error) => {
+      if (message) progress(withDiskAdvice(message));
+      process.exitCode ||= 1;
+      return message;
+    })
+    .then((message) => {
+      // Only Terraform names the provisioner in an argument. Our command has an ending of its own.
+      if (!process.exitCode || process.argv[2] === undefined || process.env[EVENTS_VARIABLE]) return;
+      endingOf(failureEvents, message ?? "").forEach(progress);
+    })
+    .finally(() => (hasEnded = true));
+}

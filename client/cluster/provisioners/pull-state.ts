@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StoredRecord } from "../../../cli/migration/old-records";
 import { parsed } from "../../../lib/contracts/attempt";
 import { textOf } from "../../ssh-keys/read-key";
+import type { StoredRecord } from "../old-formats";
 import { runningTerraform } from "./terraform-run";
 
 /** The attributes of a `terraform_data`. */

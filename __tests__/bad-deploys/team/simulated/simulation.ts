@@ -178,7 +178,7 @@ class Simulation implements Ground, Outside {
       return 0;
     const env = { ...terraform.env, ...variables, TERRAFORM_PID: `${terraform.pid}` };
     const process = new NodeProcess(this.computer, [step.name], terraform.cwd, env, onLine, (modules) =>
-      modules.load("client/cluster/provisioners/main"),
+      modules.load("cli/bin/provisioners"),
     );
     this.steps.get(terraform)?.add(process);
     return process.ended;

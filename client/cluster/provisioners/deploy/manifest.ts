@@ -1,6 +1,5 @@
 /** The guards of an apply, and the manifest that the masters get once those have passed. */
 import * as fs from "node:fs";
-import { formerServices } from "../../../../cli/migration/old-records";
 import {
   getsOtherVolume,
   isMovable,
@@ -24,6 +23,7 @@ import {
   withManifests,
 } from "../../data-guard";
 import type { LauncherError } from "../../launcher/session";
+import { oldFormats } from "../../old-formats";
 import { declaredOf } from "../machines";
 import { noteRefusal } from "../mark-copy";
 import { pullState } from "../pull-state";
@@ -108,7 +108,7 @@ async function storedRecords(record: OfRecord["record"]): Promise<DataRecords> {
   return {
     before: recordedServices(own.input),
     after: declaredServices(record),
-    earlier: formerServices(own, all),
+    earlier: oldFormats().formerServices(own, all),
   };
 }
 

@@ -1,10 +1,9 @@
 /** The provisioners of a destroy. Each succeeds if it reaches at least one master and fails on none, or if all masters are gone. */
-import { oldDrain, oldRemoveTask, oldUninstall } from "../../../../cli/migration/old-removals";
 import type { DeployStepInputs } from "../../../../lib/contracts/deploy-provisioners";
 import type { Successor } from "../../../../machines/protocol/requests/deploys";
 import type { TaskElsewhere } from "../../../../lib/contracts/resource-metadata";
-import { shellWord } from "../../../../lib/contracts/shell-word";
 import { LauncherError } from "../../launcher/session";
+import { oldFormats } from "../../old-formats";
 import { type Machine, type Outcome, wasReplaced } from "../../ssh/machine";
 import { report } from "../report";
 import { runKind } from "../terraform-run";
@@ -37,7 +36,7 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
           : `will belong to the stack ${stack} once that is deployed`;
         report({ text: `${name} keeps running; it ${fate}`, result: "moved to another stack" });
       },
-      old: oldRemoveTask(root, name, owner, successor),
+      old: oldFormats().oldRemovals.removeTask(root, name, owner, successor),
     });
   });
 }
@@ -49,8 +48,8 @@ export function successorOf(name: string, elsewhere: readonly TaskElsewhere[]): 
 
 export async function uninstallLauncher(input: DeployStepInputs["uninstall-launcher"]): Promise<void> {
   const { root, owner, declared } = input;
-  // The upload of the launcher, and what failed deploys of older formats have left.
-  const tidy = `rm -rf .cdktf-mesos/launcher .cdktf-mesos/*.${shellWord(owner.id)}.*; rmdir .cdktf-mesos 2>/dev/null; true`;
+  const { oldRemovals } = oldFormats();
+  const tidy = `${oldRemovals.removeUploads(owner)}; rm -rf .cdktf-mesos/launcher; rmdir .cdktf-mesos 2>/dev/null; true`;
   const left: Machine[] = [];
   await withLaunchers(input, (connection) =>
     onMasters(connection, {
@@ -59,7 +58,7 @@ export async function uninstallLauncher(input: DeployStepInputs["uninstall-launc
         await launchers.on(machine.record, "uninstall-launcher", { owner, declared });
         left.push(machine);
       },
-      old: `${tidy}; ${oldUninstall(root, owner, declared)}`,
+      old: `${tidy}; ${oldRemovals.uninstallLauncher(root, owner, declared)}`,
     }),
   );
   await Promise.all(left.map((machine) => machine.run(tidy)));
@@ -69,7 +68,11 @@ export async function drainAgent(input: DeployStepInputs["drain-agent"]): Promis
   const { root, address } = input;
   const ask = (launchers: Launchers, { record }: Machine) => launchers.on(record, "drain-agent", { address });
   await withLaunchers(input, (connection) =>
-    onMasters(connection, { what: `moving the tasks of ${address}`, ask, old: oldDrain(root, address) }),
+    onMasters(connection, {
+      what: `moving the tasks of ${address}`,
+      ask,
+      old: oldFormats().oldRemovals.drainAgent(root, address),
+    }),
   ).catch(({ message }: Error) =>
     report({
       text: `${message}\nits tasks end with the machine, and start elsewhere once Mesos notices that it is gone`,
