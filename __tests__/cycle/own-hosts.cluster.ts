@@ -129,7 +129,7 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
     await edit('repository: "/var/backups/', 'memoryMiB: 99_000, repository: "/var/lib/cdktf-mesos/');
     expect(await deploy("first", "cdktf-mesos deploy")).toEqual({
       code: 1,
-      output: expect.stringMatching(/failed while checking the backup[^]*backup-data has no room to run/),
+      output: expect.stringMatching(/failed while checking the backup[^]*backup-data has no capacity to run/),
     });
 
     await edit("memoryMiB: 99_000, ", "");

@@ -161,7 +161,7 @@ it("a deploy fails for a larger backup, and a stack without jobs asks only if it
 
   const warning = await warnings(template);
 
-  expect(warning).toMatch(/job backup has no room.*500 MiB.*10\.0\.1\.1 has 432 of 1200 MiB/);
+  expect(warning).toMatch(/job backup has no capacity.*500 MiB.*10\.0\.1\.1 has 432 of 1200 MiB/);
   expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no room");
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
   const room = new JobCapacity();

@@ -33,7 +33,7 @@ async function requireReplicas({ cluster }: EverydayProject, service: string, co
 async function refuse(project: EverydayProject): Promise<void> {
   const refusal = (words: string) => project.type(`npx cdktf-mesos scale ${words}`, 2);
   requireText("the refusal", await refusal("hello=2 blog-db=2"), /only one replica of blog-db may write/);
-  requireText("the refusal", await refusal("hello=1000"), /the agents have room for \d+/);
+  requireText("the refusal", await refusal("hello=1000"), /the agents have capacity for \d+/);
   await requireReplicas(project, "hello", 1);
 }
 

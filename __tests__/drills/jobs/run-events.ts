@@ -15,7 +15,7 @@ export const RUN_EVENTS: readonly Drill<JobStack>[] = [
   { name: "job-tries", title: "a command fails in all three tries", play: tries },
   { name: "job-limit", title: "a command hangs, with a time limit of 10 s", play: limit },
   { name: "job-no-image", title: "an image does not exist", play: noImage },
-  { name: "job-no-room", title: "no agent has room for 50 CPUs, and the run is given up", play: noRoom },
+  { name: "job-no-room", title: "no agent has capacity for 50 CPUs, and the run is given up", play: noRoom },
   { name: "job-refused", title: "Mesos refuses a definition, which gets no second try", play: refused },
   {
     name: "job-backup",
@@ -90,7 +90,7 @@ async function noRoom(stack: JobStack): Promise<void> {
   const change = { cpus: 50 };
   const job = await stack.install("huge", { change, startSec: 60 });
   const command = await stack.sockShop("run", job);
-  expectOutput(command, 1, /has not started within its 'startTimeoutSec': no agent has room/);
+  expectOutput(command, 1, /has not started within its 'startTimeoutSec': no agent has capacity/);
   stack.count(job, 0);
 }
 

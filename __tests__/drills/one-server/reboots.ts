@@ -25,8 +25,8 @@ export async function rebootForUpdates(stack: ServerStack): Promise<void> {
     );
   await within(TURN_SEC, "the last turn", () => mustSucceed(first, "test", "!", "-e", TURN));
   const log = await mustSucceed(first, "journalctl", "--merge", "--unit=mesos-reboots", `--since=${since}`);
-  const steps = log.match(/(?<=\d )(has its turn|is back)/g) ?? [];
-  requireText("the turns", steps.join(), all.map(() => "has its turn,is back").join());
+  const steps = log.match(/(?<=\d )(is next to reboot|is back)/g) ?? [];
+  requireText("the turns", steps.join(), all.map(() => "is next to reboot,is back").join());
   if (all.length === 1) requireText("the log of reboots", log, /all services are down until it is back/);
   await requireCleanStops(stack, since);
 }

@@ -142,7 +142,7 @@ const UPDATES: readonly Drill<StayUpCluster>[] = [
       await Promise.all([installAll(next), planned]);
       await reaches(next, 2);
       expect((await cluster.deploy(next[0] as Service, FAILING_SEC)).output).toMatch(
-        /stops-3 waits for its turn.*"reason":"stops-2 (is [^,]+ after|cannot get its image)/s,
+        /stops-3 is queued for the update.*"reason":"stops-2 (is [^,]+ after|cannot get its image)/s,
       );
       cluster.planFor("stops");
       await cluster.converges();

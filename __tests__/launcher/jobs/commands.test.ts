@@ -249,11 +249,11 @@ describe("wait-run", () => {
   });
 
   it("fails with the reason when the masters have given the run up", async () => {
-    host.files.put(`${host.paths.run}/jobs/job/refusal`, `${START} no agent has room for it\n`);
+    host.files.put(`${host.paths.run}/jobs/job/refusal`, `${START} no agent has capacity for it\n`);
 
     expect(linesOf((await run("wait-run", "job", TIME)).stderr)).toEqual([
-      "job waits: no agent has room for it",
-      "job has not started within its 'startTimeoutSec': no agent has room for it",
+      "job waits: no agent has capacity for it",
+      "job has not started within its 'startTimeoutSec': no agent has capacity for it",
     ]);
     expect(host.clock.elapsed()).toBeGreaterThan(60);
   });

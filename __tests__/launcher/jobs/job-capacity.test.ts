@@ -79,18 +79,18 @@ it("installs a job without room, with the warning of the manual", async () => {
 
 it("warns when a service takes the room of an installed job, on the only agent where that may run", async () => {
   withAgents({ "backups@one": 1 }, {});
-  expect((await job({ mem: 512, "backups@one": 0.001 })).stderr).not.toContain("no room");
+  expect((await job({ mem: 512, "backups@one": 0.001 })).stderr).not.toContain("no capacity");
   service("big", { mem: 700 });
   service("far", { mem: 64 }, { agent: 2 });
 
   const { code, stderr } = await run("wait-service", "big", "60");
 
-  const [line = ""] = /^.*no room.*$/m.exec(stderr) ?? [];
+  const [line = ""] = /^.*no capacity.*$/m.exec(stderr) ?? [];
   expect([code, line]).toEqual([
     0,
     expect.stringContaining("10.0.1.1 has 500 of 1200 MiB left (big reserves 700). "),
   ]);
-  expect((await run("wait-service", "far", "60")).stderr).not.toContain("no room");
+  expect((await run("wait-service", "far", "60")).stderr).not.toContain("no capacity");
 });
 
 it("accepts an exact fit, and counts neither the old task of an update nor a service that has completed", async () => {

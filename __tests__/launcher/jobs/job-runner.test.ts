@@ -287,7 +287,7 @@ describe("a new process", () => {
 
 describe("a start", () => {
   it.each<[LaunchResult, string]>([
-    [{ kind: "no-offer" }, "no agent has room for it"],
+    [{ kind: "no-offer" }, "no agent has capacity for it"],
     [{ kind: "no-master" }, "the leading master does not answer"],
     [{ kind: "ended", code: 1, lastLine: "bad" }, "mesos-execute has ended: bad"],
   ])("that ends with %j is repeated after 30 s", async (result, why) => {
@@ -329,10 +329,10 @@ describe("a start", () => {
     expect(isWanted).toBe(true);
   });
 
-  it("holds up no other start if no agent has room", async () => {
+  it("holds up no other start if no agent has capacity", async () => {
     await runJob(undefined, { resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 3 } }] });
 
-    expect([cluster.started, cluster.launcher.hindrances]).toEqual([[], ["no agent has room for it"]]);
+    expect([cluster.started, cluster.launcher.hindrances]).toEqual([[], ["no agent has capacity for it"]]);
   });
 
   it("ends its run if the job was removed meanwhile", async () => {

@@ -153,7 +153,7 @@ describe("a one-off task", () => {
 
   it("lists the free resources if it has no room", async () => {
     expect((await ask({ cpus: 2 })).stderr).toContain(
-      "room for 2 CPUs and 32 MiB: 10.0.1.1 has 1 CPUs and 1024 MiB left",
+      "capacity for 2 CPUs and 32 MiB: 10.0.1.1 has 1 CPUs and 1024 MiB left",
     );
   });
 

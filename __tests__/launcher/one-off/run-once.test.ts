@@ -106,7 +106,7 @@ it("waits for the lock on offers, and holds it and the definition only until the
 
 it.each([
   ["no master", [], "no leading Mesos master answers", []],
-  ["no offer", [SUBSCRIBED], "no agent has room for 0.1 CPUs and 64 MiB", ["F1"]],
+  ["no offer", [SUBSCRIBED], "no agent has capacity for 0.1 CPUs and 64 MiB", ["F1"]],
 ])("gives up if it finds %s, and leaves nothing", async (_, lines, message, tornDown) => {
   prints(...lines);
 

@@ -154,7 +154,7 @@ describe("a turn", () => {
       true,
     ]);
     expect([await step(1), hasTurn(), host.launched[1]]).toEqual([GO_ON, false, `reuse-agent ${AGENT}`]);
-    expect(host.logged[1]).toContain("it did not reboot in its turn");
+    expect(host.logged[1]).toContain("it did not reboot in time");
   });
 
   it("lasts until a leader has the agent again", async () => {

@@ -160,7 +160,7 @@ describe("wait-service", () => {
 
     expect(await wait(10)).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining(logged("web-2 waits for its turn")),
+      stderr: expect.stringContaining(logged("web-2 is queued for the update")),
     });
   });
 
@@ -461,11 +461,11 @@ describe("the report of wait-service", () => {
     const hints = async (mem: number) => {
       const used = { used_resources: { cpus: 1.8, mem } };
       agents(agentJson(1, used), agentJson(2, { ...used, resources: { ...amounts, cpus: 2, mem: 2048 } }));
-      return (await report()).match(/.*To make room.*/g);
+      return (await report()).match(/.*To free capacity.*/g);
     };
 
     expect(await hints(1537)).toEqual([
-      "web-1 needs 0.2 CPUs and 512 MiB on 10.0.1.2, which has its volumes. To make room, add an agent, or stop a service there " +
+      "web-1 needs 0.2 CPUs and 512 MiB on 10.0.1.2, which has its volumes. To free capacity, add an agent, or stop a service there " +
         "that keeps no data (npx cdktf-mesos stop SERVICE), and deploy again",
     ]);
     expect(await hints(1536)).toBeNull();

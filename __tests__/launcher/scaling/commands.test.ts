@@ -45,15 +45,15 @@ const SHARED = sharing(VOLUME.name);
 
 test.each<[string, Parameters<typeof cluster>, RegExp]>([
   ["web=5", [], /^$/],
-  ["web=6", [], /^web cannot have 6 replicas, as the agents have room for 5: each needs 1 CPUs/],
+  ["web=6", [], /^web cannot have 6 replicas, as the agents have capacity for 5: each needs 1 CPUs/],
   ["web=6 api=0", [], /^$/],
-  ["web=4 api=3", [], /^api cannot have 3 replicas, as the agents have room for 2/],
+  ["web=4 api=3", [], /^api cannot have 3 replicas, as the agents have capacity for 2/],
   ["web=2", [[PORT]], /^$/],
-  ["web=3", [[PORT]], /room for 2: .* an agent of its own because of 'hostPorts'/],
+  ["web=3", [[PORT]], /capacity for 2: .* an agent of its own because of 'hostPorts'/],
   ["web=0", [[VOLUME]], /^$/],
   ["web=2", [[VOLUME]], /^only one replica of web may write to the volume data, got 2/],
   ["web=2", [[VOLUME], SHARED], /^$/],
-  ["web=3", [[VOLUME], SHARED], /the agent with its volumes has room for 2/],
+  ["web=3", [[VOLUME], SHARED], /the agent with its volumes has capacity for 2/],
 ])("%s is checked against room, ports and volumes (%#)", async (words, setting, expected) => {
   expect(await obstacles(cluster(...setting), words)).toMatch(expected);
 });

@@ -245,7 +245,7 @@ describe("a try to start the run of a job", () => {
   it.each<[string, Partial<TaskInfo>, () => unknown, object, string[]]>([
     ["starts if a newer view shows room", {}, seemsFull, SUBMITTED, [TASK]],
     ["asks for no newer view if one agent has room", {}, () => ((launcher.view = viewOf({ ...FULL, slaves: [...(FULL.slaves ?? []), agentJson(2)] }, 0)), (launcher.host.state = FULL)), SUBMITTED, [TASK]],
-    ["launches nothing without room", {}, () => (seemsFull(), (launcher.host.state = FULL)), refused("no agent has room"), []],
+    ["launches nothing without room", {}, () => (seemsFull(), (launcher.host.state = FULL)), refused("no agent has capacity"), []],
     ["is cancelled if the leader is gone", {}, () => (seemsFull(), (launcher.host.state = undefined)), { kind: "cancelled" }, []],
     ["launches nothing while its master is replaced", {}, holdRuns, refused("the master is about to be replaced"), []],
     ["launches nothing without its secret", WITH_SECRET, () => undefined, refused("access denied"), []],
@@ -255,7 +255,7 @@ describe("a try to start the run of a job", () => {
     ["passes an incomplete definition to mesos-execute", { container: undefined, labels: undefined }, () => undefined, { ...SUBMITTED, hash: "-" }, [TASK]],
     ["fails with its mesos-execute", {}, launches(ENDED), { kind: "refused", why: "mesos-execute has ended: no such flag; usage" }, [TASK]],
     ["finds no master", {}, launches({ kind: "no-master" }), refused("does not answer"), [TASK]],
-    ["gets no offer", {}, launches({ kind: "no-offer" }), refused("no agent has room"), [TASK]],
+    ["gets no offer", {}, launches({ kind: "no-offer" }), refused("no agent has capacity"), [TASK]],
   ])("without a volume %s", async (_, more, arrange, outcome, launched) => {
     expect([await start(more, arrange), launcher.launched]).toEqual([outcome, launched]);
   });

@@ -97,7 +97,7 @@ describe("a start", () => {
 
     expect([host.started, host.record(DB).output]).toEqual([
       [WEB],
-      ["no sufficient offer: no agent has room for it"],
+      ["no sufficient offer: no agent has capacity for it"],
     ]);
   });
 

@@ -23,7 +23,7 @@ export type Outcome =
   | { readonly kind: "cancelled" }
   | { readonly kind: "refused"; readonly why: string };
 
-const NO_ROOM = "no agent has room for it";
+const NO_ROOM = "no agent has capacity for it";
 
 /**
  * Starts one run. Only the leader whose agents were asked gets it: if this machine is paused and another leader starts the run meanwhile,

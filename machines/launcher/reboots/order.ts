@@ -104,7 +104,7 @@ function postpone(host: FirstMaster, waiting: readonly Boot[], ...reasons: strin
 /** The drain takes minutes, so everything is checked again after it. `renew` relies on that: it suspends reboots, then checks the lock. */
 async function beginTurn(host: FirstMaster, plan: Plan, machine: Boot): Promise<Outcome> {
   const { address } = machine;
-  host.log(`${address} has its turn${outageOf(host, machine)}`);
+  host.log(`${address} is next to reboot${outageOf(host, machine)}`);
   writeTurn(host, "draining", machine);
   if (!(await runForAgent(host, "relieve-agent", machine)))
     return cancel(host, machine, "its tasks could not be moved");

@@ -54,7 +54,7 @@ export function decideTurn(turn: Turn, found: Findings): Decision {
     if (!found.areRebootsOn) return { action: "cancel", reason: "reboots were turned off" };
     if (turn.ageSec < ORDER_SEC) return { action: "order" };
     if (turn.ageSec < OBEY_SEC) return { action: "wait" };
-    return { action: "cancel", reason: "it did not reboot in its turn; see its journal of mesos-reboots" };
+    return { action: "cancel", reason: "it did not reboot in time; see its journal of mesos-reboots" };
   }
   if (found.isBack) {
     if (found.isBehindBalancer && turn.step !== "back") return { action: "await-balancer" };

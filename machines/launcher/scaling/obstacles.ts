@@ -66,7 +66,7 @@ function lacksOfRoom(requests: readonly Request[], view: View): string[] {
           agents.set(agent.id, (agent = withUse(agent, needs, 1)));
       if (placed === replicas) return [];
       const where = use.size > 0 ? "the agent with its volumes has" : "the agents have";
-      return `${service.name} cannot have ${replicas} ${replicas === 1 ? "replica" : "replicas"}, as ${where} room for ${placed}: each needs ${inWords(needs)}; use fewer replicas, or more or larger agents`;
+      return `${service.name} cannot have ${replicas} ${replicas === 1 ? "replica" : "replicas"}, as ${where} capacity for ${placed}: each needs ${inWords(needs)}; use fewer replicas, or more or larger agents`;
     });
 }
 

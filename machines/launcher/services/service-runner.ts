@@ -218,7 +218,7 @@ export class ServiceRunner implements Part {
     const keeper = this.room.keptFrom(definition, pending);
     return keeper === undefined
       ? "start"
-      : { wait: `the free room is kept for ${keeper}, which has its volumes there` };
+      : { wait: `the free capacity is reserved for ${keeper}, which has its volumes there` };
   }
 
   private async start(slot: Slot): Promise<void> {

@@ -7,7 +7,7 @@ import { Attempt, fits, type Outcome } from "./attempt";
 import { restOf } from "./backoff";
 import { Recorder } from "./recorder";
 
-const NO_ROOM = "no sufficient offer: no agent has room for it";
+const NO_ROOM = "no sufficient offer: no agent has capacity for it";
 
 /** The most seconds until an agent is asked again whether the volumes are free. */
 const VOLUMES_SEC = 1;
@@ -85,7 +85,7 @@ export class Slot {
     this.obstacle = undefined;
     if (hadRoom) {
       recorder.say(NO_ROOM);
-      launcher.hinder(definition, "no agent has room for it");
+      launcher.hinder(definition, "no agent has capacity for it");
     }
     return false;
   }

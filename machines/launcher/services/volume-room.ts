@@ -70,7 +70,7 @@ export class VolumeRoom {
   private async move(task: Task, cramped: Installed): Promise<void> {
     const { context } = this;
     this.isBusy = true;
-    const why = `${cramped.replica} needs its room on the agent with its volumes`;
+    const why = `${cramped.replica} needs its capacity on the agent with its volumes`;
     context.log(`${task.id}: moving to another agent: ${why}`);
     const mayBeBlocked = this.mayNeed(task.service, cramped.service);
     const hasMoved = await moveAside(context, task, why, mayBeBlocked).catch((error: Error) =>

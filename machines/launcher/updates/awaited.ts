@@ -119,7 +119,7 @@ export class AwaitedUpdate {
     );
     this.crampedAt = isCramped ? (this.crampedAt ?? host.clock.elapsed()) : undefined;
     if (this.crampedAt === undefined || host.clock.elapsed() - this.crampedAt < CRAMPED_SEC) return;
-    host.log(`${this.service.name} has no room, so the services that this deploy removes stop now`);
+    host.log(`${this.service.name} lacks capacity, so the services that this deploy removes stop now`);
     await endOutgoing(host);
   }
 

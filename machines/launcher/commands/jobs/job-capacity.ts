@@ -40,6 +40,6 @@ export async function shortages(context: Context, { job, beside }: Choice): Prom
       const isBackup =
         needs.some((one) => one.name.startsWith(BACKUP_RESOURCE)) &&
         !files.exists(jobFile(context, name, "stopped"));
-      return { text: `the job ${name} has no room to run: ${shortage}`, isBackup };
+      return { text: `the job ${name} has no capacity to run: ${shortage}`, isBackup };
     });
 }

@@ -47,6 +47,6 @@ export function requireRoom({ resources }: TaskInfo, agents: readonly Agent[]): 
         `${one.hostname} has ${freeOn(one, "cpus")} CPUs and ${Math.floor(freeOn(one, "mem"))} MiB left`,
     );
   throw new Failure(
-    `no agent has room for ${needsText(resources)}: ${free.join(", ")}; use exec, which needs no room, or stop a service`,
+    `no agent has capacity for ${needsText(resources)}: ${free.join(", ")}; use exec, which needs none, or stop a service`,
   );
 }

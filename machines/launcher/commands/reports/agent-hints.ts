@@ -28,7 +28,7 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
     ...(old.length > 0 ? [oldAgentsText(old)] : []),
     ...full.map(
       ({ hostname }) =>
-        `${replica} needs ${needsText(needs)} on ${hostname}, which has its volumes. To make room, ` +
+        `${replica} needs ${needsText(needs)} on ${hostname}, which has its volumes. To free capacity, ` +
         "add an agent, or stop a service there that keeps no data (npx cdktf-mesos stop SERVICE), and deploy again",
     ),
   ];

@@ -29,7 +29,7 @@ const COMPLETED: Standing = {
   state: "completed",
   text: "has completed: it exited with 0, and does not start again",
 };
-const QUEUED: Standing = { state: "queued", text: "waits for its turn" };
+const QUEUED: Standing = { state: "queued", text: "is queued for the update" };
 
 const servesNothing = (name: string): string =>
   "it has exited with 0, so nothing serves its routes or published ports; keep it in the foreground, or remove those. " +
