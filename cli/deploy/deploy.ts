@@ -200,7 +200,7 @@ async function deployUnchanged(
 /** Number of stacks that are planned early. Each Terraform starts its own providers, and that of AWS takes about 600 MiB. */
 const EARLY = 4;
 
-/** Begins to plan stacks at the same time, because most deploys change only the last. The plans hold as long as no other stack is changed. */
+/** Begins to plan stacks at the same time, because most deploys change only the last. The plans are valid until another stack is changed. */
 function planEarly(planner: StackPlanner, runners: readonly StackRunner[], signal: AbortSignal) {
   const dropped = new AbortController();
   signal.addEventListener("abort", () => dropped.abort());

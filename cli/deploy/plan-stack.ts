@@ -121,7 +121,7 @@ export class StackPlanner {
   }
 }
 
-/** The resources of services that have returned with a failed one, if this deploy may lack the step that repeats their updates. */
+/** The resources of services that have returned with a failed one, if this deploy may lack the provisioner that updates them. */
 async function undoneAmong(
   tasks: readonly Task[],
   planned: PlannedStack,

@@ -1,4 +1,4 @@
-/** Answers requests by the scripts of a launcher of an earlier release. It knows only those of the commands that work before a migration. */
+/** Serves requests by the scripts of a launcher of an earlier release. It knows only those of the commands that work before a migration. */
 import type { ParamsOf, RequestName, ResultOf } from "../../machines/protocol/requests";
 import { withFormerFields } from "../../machines/protocol/requests/former-names";
 import type { BackupCommand } from "../../machines/protocol/requests/reports";
