@@ -20,11 +20,11 @@ const SCREENS = [
 
 const CHART = { title: "Notes <b>&</b> {{ .X }} per minute", query: "60 * sum(route:requests:rate)" };
 
-/** Script that reads the verdict, where it ends, and the width of the page. */
-const VERDICT = `({
-  headlines: [...verdict.querySelectorAll("h2, h3")].map(({ innerText }) => innerText),
-  text: verdict.innerText,
-  bottom: scrollY + verdict.getBoundingClientRect().bottom,
+/** Script that reads the overview, where it ends, and the width of the page. */
+const OVERVIEW = `({
+  headlines: [...overview.querySelectorAll("h2, h3")].map(({ innerText }) => innerText),
+  text: overview.innerText,
+  bottom: scrollY + overview.getBoundingClientRect().bottom,
   width: document.documentElement.scrollWidth,
 })`;
 
@@ -56,8 +56,8 @@ async function open(): Promise<void> {
   await Promise.all(pages.map((page) => page.goto(`${prometheus.url}/consoles/services.html#range=15m`)));
 }
 
-/** Waits until both screens have a headline and no other problem, and checks that all of the verdict is on the first screen. */
-async function verdicts(headline: string, hurry = true): Promise<string[]> {
+/** Waits until both screens have a headline and no other problem, and checks that all of the overview is on the first screen. */
+async function overviews(headline: string, hurry = true): Promise<string[]> {
   expect(pages).toHaveLength(SCREENS.length);
   await prometheus.follow();
   const texts = pages.map(async (page) => {
@@ -66,7 +66,7 @@ async function verdicts(headline: string, hurry = true): Promise<string[]> {
       // It then updates at once, and not within 5 seconds.
       if (hurry) await page.evaluate('dispatchEvent(new Event("hashchange"))');
       await sleep(500);
-      const seen = (await page.evaluate(VERDICT)) as {
+      const seen = (await page.evaluate(OVERVIEW)) as {
         headlines: string[];
         text: string;
         bottom: number;
@@ -90,7 +90,7 @@ async function verdicts(headline: string, hurry = true): Promise<string[]> {
 
 /** Checks that both screens name a cause, its start, what it affects and the next command. */
 async function expectProblem(cause: string, affects: string, command: string): Promise<void> {
-  for (const text of await verdicts(cause)) {
+  for (const text of await overviews(cause)) {
     expect(text).toMatch(/ Since (\w+ \d+ )?\d\d:\d\d, for \d+ (s|min)/);
     expect(text).toContain(` Affects ${affects} Next npx cdktf-mesos ${command} `);
   }
@@ -121,7 +121,7 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
         ...[`db-data ${AGENTS[0]} 40%, 6 GiB free 10 h ago`, "report idle 10 h ago"],
       );
 
-      expect(await verdicts("All is well")).toEqual(
+      expect(await overviews("All is well")).toEqual(
         SCREENS.map(() => "All is well 7 services · 3 agents · 1 master"),
       );
       const backgrounds = pages.map((page) =>
@@ -191,7 +191,7 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
     await shows("notes › api", "Memory of the largest replica in use 140 MiB reserved 256 MiB");
     process.kill(prometheus.pid as number, "SIGKILL");
 
-    expect((await verdicts("Prometheus does not answer", false))[0]).toContain(
+    expect((await overviews("Prometheus does not answer", false))[0]).toContain(
       "Next npx cdktf-mesos open --monitoring",
     );
   });

@@ -7,7 +7,7 @@ const OFFLINE = "development/real-provider/bin/offline";
 
 /** The oldest Node and Terraform that are supported. */
 const OLDEST_VERSIONS =
-  "node=$(bash .ci/cached node 26.0.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
+  "node=$(bash .ci/cached nodejs 26.0.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
 const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | grep '^HAProxy version 3' && restic version &&`;
 
 /** Its fixed seeds cover each kind of operation, which a single new one would not. */

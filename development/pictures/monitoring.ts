@@ -35,7 +35,7 @@ async function photograph(url: string, path: string): Promise<void> {
   try {
     const page = await browser.newPage({ viewport: { width: 1400, height: 645 }, timezoneId: "UTC" });
     await page.goto(url);
-    await page.waitForSelector("#verdict >> text=db is down");
+    await page.waitForSelector("#overview >> text=db is down");
     await page.waitForSelector("#charts svg");
     await page.screenshot({ path });
   } finally {

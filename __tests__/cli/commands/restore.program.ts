@@ -190,7 +190,7 @@ it("lets a switch that has lost its connection end before it cleans up or starts
   box.command(
     "sudo",
     `[[ $4 == volume-data ]] || exec "\${@/#\\/opt/$HOME/opt}"
-    case $5 in end-turn) : >~/go ;; esac
+    case $5 in end-operation) : >~/go ;; esac
     [[ $5 == switch ]] || exec bash ~/volume-data "\${@:5}"
     bash ~/volume-data "\${@:5}" &>/dev/null &
     until [[ -e ~/switching ]]; do sleep 0.1; done; echo connection lost >&2; exit 255`,

@@ -295,7 +295,7 @@ describe("the script volume-data", () => {
     await run("copy", folder, "volume-a");
     expect(isPaused()).toBe(true);
 
-    await run("keep-turn", folder, "backup-1");
+    await run("lock-session", folder, "backup-1");
 
     expect(isPaused()).toBe(false);
   });
@@ -303,7 +303,7 @@ describe("the script volume-data", () => {
   it("gives the lock to a restore although the volume's disk fails", async () => {
     box.command("rm", `[[ $* != *'${folder}'* ]] || { echo 'Input/output error' >&2; exit 1; }`);
 
-    expect(await run("keep-turn", folder, "restore-1")).toEqual({
+    expect(await run("lock-session", folder, "restore-1")).toEqual({
       code: 0,
       stdout: '{"isHeld":true}\n',
       stderr: "",
@@ -417,7 +417,7 @@ describe("the script volume-data", () => {
 
       ({ code } = await run("switch", folder, "mine", "incoming", OLD, ""));
       box.write("left", "-1");
-      await run("end-turn", folder, "mine");
+      await run("end-operation", folder, "mine");
 
       const rows = box.read("volumes/a/data/rows") as "old" | "new";
       expect(fs.readdirSync(join(folder, "data"))).toEqual(["rows"]);

@@ -37,14 +37,14 @@ export async function volumeData(cluster: DeployedCluster, host: string, ...args
 
 /** Starts the session that takes the lock of a volume. */
 export function startLockSession(cluster: DeployedCluster, { host, folder, operation }: HeldVolume): Stream {
-  return detachedStreamOn(cluster, host, scriptLine(SCRIPT, ["keep-turn", folder, operation]));
+  return detachedStreamOn(cluster, host, scriptLine(SCRIPT, ["lock-session", folder, operation]));
 }
 
 /** Runs an action of the script that needs the lock of a volume, and returns its output. */
 export function heldStep(
   cluster: DeployedCluster,
   { host, folder, operation }: HeldVolume,
-  step: "label" | "switch" | "switch-part" | "start-empty" | "finish" | "end-turn",
+  step: "label" | "switch" | "switch-part" | "start-empty" | "finish" | "end-operation",
   ...args: string[]
 ): Promise<string> {
   return volumeData(cluster, host, step, folder, operation, ...args);

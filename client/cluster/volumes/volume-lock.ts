@@ -16,7 +16,7 @@ import { type HeldVolume, startLockSession } from "./volume-data";
 /** How often the session hears from this process, in milliseconds. It gives the lock up after two silent minutes. */
 const ALIVE_MS = 20_000;
 
-/** The response to the script's action `keep-turn`. */
+/** The response to the script's action `lock-session`. */
 interface Turn {
   readonly isHeld?: boolean;
   readonly holder?: string;

@@ -143,7 +143,7 @@ async function startAgain(
   if (before > 0) await sleep(ECHO_MS);
   if (state.hasFailed) {
     // A switch goes on without its ssh, or may have been killed halfway.
-    for (const volume of volumes) await heldStep(cluster, volume, "end-turn").catch(() => undefined);
+    for (const volume of volumes) await heldStep(cluster, volume, "end-operation").catch(() => undefined);
   }
   const failure = await startUsers(cluster, services, volumes).catch((error: Error) => error);
   if (state.interrupts > before) return startAgain(cluster, services, volumes, state);

@@ -54,7 +54,7 @@ export class Volumes {
     const folder = this.folderOf(name);
     const { parts, marks } = folder;
     const die = (message: string) => (child.complain(`${message}\n`), 1);
-    if (verb === "keep-turn") return this.keepTurn(child, folder, operation);
+    if (verb === "lock-session") return this.keepTurn(child, folder, operation);
     const input = verb === "unpack" ? await child.input : "";
     await world.sleep(world.random.period(0.05, 5));
     if (["unpack", "label", "switch", "finish"].includes(`${verb}`) && folder.turn !== operation)
@@ -99,7 +99,7 @@ export class Volumes {
       case "finish":
         marks.clear();
         break;
-      case "end-turn":
+      case "end-operation":
         if (folder.turn === operation) folder.turn = undefined;
         break;
       default:

@@ -134,7 +134,7 @@ class Round {
     if (moments && faultAt < moments / 2) expect(isHeld()).toBe(true);
     // The second command then waits for the lock, which the fault may free.
     if (phase && other)
-      await until(() => steps().filter((step) => step === "keep-turn").length > 1, Promise.race(runs));
+      await until(() => steps().filter((step) => step === "lock-session").length > 1, Promise.race(runs));
     await sleep(random.period(1, 150));
     const place = isHeld() ? `in ${phase} ${faultAt}` : `after ${steps().at(-1) ?? "start"}`;
     this.story.push(`fault ${place}: ${this.strike(pids)}`);

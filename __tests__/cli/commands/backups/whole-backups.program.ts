@@ -85,7 +85,7 @@ it("makes a backup wait for a restore, also if no master grants leases", async (
   await eventually(() => site.has("stopped-import"));
 
   const backup = site.type("backup --to repository");
-  await eventually(() => site.steps().filter((step) => step === "keep-turn").length > 2);
+  await eventually(() => site.steps().filter((step) => step === "lock-session").length > 2);
   site.write("go", "");
 
   expect([(await restore.ended).code, (await backup.ended).code, site.content()]).toEqual([0, 0, "good"]);

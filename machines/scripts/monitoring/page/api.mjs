@@ -17,7 +17,7 @@ const PAST_MS = 30000;
 let past = { at: 0, results: [] };
 
 /** Calls the HTTP API of Prometheus. */
-export async function ask(path, parameters = {}) {
+export async function callApi(path, parameters = {}) {
   const url = location.origin + "/api/v1/" + path + "?" + new URLSearchParams(parameters);
   const response = await fetch(url, { signal: AbortSignal.timeout(20000) });
   const { data, error } = await response.json().catch(() => ({}));
@@ -26,7 +26,7 @@ export async function ask(path, parameters = {}) {
 }
 
 async function series(query, name) {
-  const { result } = await ask("query", { query });
+  const { result } = await callApi("query", { query });
   return result.map(({ metric, value }) => ({
     ...metric,
     __name__: name ?? metric.__name__,
@@ -38,15 +38,15 @@ async function series(query, name) {
  * Asks for the state of the cluster: `alerts`, the time `now` of Prometheus, `all(name, labels)` for the series of a name that have these
  * labels, and `get(name, labels)` for the value of the first.
  */
-export async function askState() {
+export async function fetchState() {
   if (Date.now() - past.at > PAST_MS) {
     const results = await Promise.all(Object.entries(PAST).map(([name, query]) => series(query, name)));
     past = { at: Date.now(), results: results.flat() };
   }
   const [current, { alerts }, time] = await Promise.all([
     series(CURRENT),
-    ask("alerts"),
-    ask("query", { query: "time()" }),
+    callApi("alerts"),
+    callApi("query", { query: "time()" }),
   ]);
   const byName = new Map();
   for (const one of [...current, ...past.results]) {

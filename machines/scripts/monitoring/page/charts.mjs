@@ -1,4 +1,4 @@
-import { ask } from "./api.mjs";
+import { callApi } from "./api.mjs";
 import { el, link } from "./dom.mjs";
 import { amount, bytes, clock, cpus, percent, seconds } from "./format.mjs";
 
@@ -54,7 +54,7 @@ export function chartsOf({ task, agent }, own) {
 }
 
 async function linesOf(query, { start, end, step }) {
-  const { result } = await ask("query_range", { query, start, end, step });
+  const { result } = await callApi("query_range", { query, start, end, step });
   const lines = result.map(({ metric, values }) => ({
     name: Object.entries(metric)
       .flatMap(([label, value]) => (label === "__name__" ? [] : value))

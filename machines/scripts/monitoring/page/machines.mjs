@@ -17,7 +17,7 @@ function agentCard({ get }, agent) {
     (1 - memoryPart) * of("mesos_slave_mem_total") * MIB,
   ];
   const room = Number.isFinite(freeCpus) && [
-    el("p.soft.room", "Reserved, with " + cpus(freeCpus) + " CPUs and " + bytes(freeMemory) + " left"),
+    el("p.soft.capacity", "Reserved, with " + cpus(freeCpus) + " CPUs and " + bytes(freeMemory) + " left"),
     gauge("CPUs", cpuPart),
     gauge("Memory", memoryPart),
   ];

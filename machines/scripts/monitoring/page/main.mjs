@@ -1,10 +1,10 @@
-import { askState } from "./api.mjs";
+import { fetchState } from "./api.mjs";
 import { changes } from "./changes.mjs";
 import { chart, chartsOf } from "./charts.mjs";
 import { el, show, viewLink } from "./dom.mjs";
 import { machines } from "./machines.mjs";
 import { jobs, routes, services, volumes } from "./tables.mjs";
-import { noAnswer, verdict } from "./verdict.mjs";
+import { noResponse, overview } from "./overview.mjs";
 
 const REFRESH_MS = 5000;
 const RANGES = ["15m", "30m", "1h", "3h", "6h", "12h", "1d", "3d", "7d", "14d", "30d"];
@@ -45,9 +45,9 @@ function showHeader({ task, agent, range }) {
   );
 }
 
-function showVerdict({ tone, title, parts }) {
-  byId("verdict").className = "card " + tone;
-  show(byId("verdict"), parts);
+function showOverview({ tone, title, parts }) {
+  byId("overview").className = "card " + tone;
+  show(byId("overview"), parts);
   document.title = title + " · " + settings.cluster;
 }
 
@@ -72,15 +72,15 @@ function details(state, { task, agent }) {
 
 async function refresh() {
   try {
-    const state = await askState();
+    const state = await fetchState();
     silentSince = undefined;
-    showVerdict(verdict(state));
+    showOverview(overview(state));
     show(byId("changes"), changes(state));
     show(byId("details"), details(state, currentView()));
     await showCharts(currentView(), state.now);
   } catch (error) {
     silentSince ??= Date.now() / 1000;
-    showVerdict(noAnswer(error, silentSince));
+    showOverview(noResponse(error, silentSince));
   }
   document.body.classList.toggle("stale", silentSince !== undefined);
 }

@@ -14,9 +14,9 @@ local RUN = "/run/mesos-router/"
 local MOST_HELD = 1000 -- of all tasks together; each request has a connection and a buffer
 local LOOK_MS = 40 -- between two looks of a held request, on average
 local GAP_MS = { least = 2, most = 64 } -- between two held requests that go to one copy
-local TURNS = 4 -- held requests that go to a copy after each try to connect
+local BURST = 4 -- held requests that go to a copy after each try to connect
 
-local time, copies_id = 0, nil -- of what was applied last
+local time, replicas_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
 local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", and the "copies" that they have, as text
 local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the copies without one
@@ -29,25 +29,25 @@ local function read(name)
   return text
 end
 
-local latest = { copies = {}, holds = {}, held = "/", verdicts = {} }
+local latest = { replicas = {}, holds = {}, held = "/", networks = {} }
 
 -- The agent's files: their "id" and "time", by task its "copies" as text and its hold, and the "held" tasks between slashes.
 local function read_latest()
   local before = latest
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id or (id == latest.id and its_time == latest.time) then return latest end
-  local text, new = read("copies") or "", { id = id, time = its_time, copies = {}, holds = {}, held = "/", verdicts = {} }
+  local text, new = read("copies") or "", { id = id, time = its_time, replicas = {}, holds = {}, held = "/", networks = {} }
   -- Without "%f", Lua would try each letter of a long verdict as the start of a name, and so stall HAProxy for seconds.
-  for name, copy in text:gmatch("%f[%g](%S+) (%S+ %S+) %S+\n") do
-    new.copies[name] = (new.copies[name] or "") .. copy .. "\n"
+  for name, replica in text:gmatch("%f[%g](%S+) (%S+ %S+) %S+\n") do
+    new.replicas[name] = (new.replicas[name] or "") .. replica .. "\n"
   end
   for name, ends in text:gmatch("%f[%g](%S+) until (%d+)\n") do
     local hold = latest.holds[name] or {}
     if hold.ends ~= tonumber(ends) then hold = { ends = tonumber(ends), waiting = 0 } end
-    if new.copies[name] ~= latest.copies[name] or not hold.probes then hold.probes = {} end
+    if new.replicas[name] ~= latest.replicas[name] or not hold.probes then hold.probes = {} end
     new.holds[name], new.held = hold, new.held .. name .. "/"
   end
-  for network, verdict in text:gmatch("%f[%g](%S+) gets (%S+)\n") do table.insert(new.verdicts, { network, verdict }) end
+  for network, marks in text:gmatch("%f[%g](%S+) gets (%S+)\n") do table.insert(new.networks, { network, marks }) end
   if latest ~= before then return read_latest() end -- HAProxy has interrupted an action, and newer files may have been read since
   latest = new
   return new
@@ -57,16 +57,16 @@ local function find_tasks()
   for name in pairs(core.backends) do
     local task, port = name:match("^(.+):([1-9]%d*):%d+$")
     if task then
-      tasks[task] = tasks[task] or { backends = {}, ports = {}, copies = "" }
+      tasks[task] = tasks[task] or { backends = {}, ports = {}, replicas = "" }
       tasks[task].backends[name], tasks[task].ports[port] = port, true
     end
   end
 end
 
 -- The targets of a backend. While an update changes the only port of a task, each copy gets requests at its own.
-local function targets(copies, port, routed)
+local function targets(replicas, port, routed)
   local found = {}
-  for address, ports in copies:gmatch("(%S+) ([%d,]*%d)%S*") do -- without published ports
+  for address, ports in replicas:gmatch("(%S+) ([%d,]*%d)%S*") do -- without published ports
     if ("," .. ports .. ","):find("," .. port .. ",", 1, true) then
       found[address .. ":" .. port] = true
     elseif ports:match("^[1-9]%d*$") and not routed[ports] then
@@ -113,12 +113,12 @@ end
 
 local function follow_changed(files, is_replaced)
   for name, task in pairs(tasks) do
-    local copies = files.copies[name] or ""
-    if copies ~= task.copies then
+    local replicas = files.replicas[name] or ""
+    if replicas ~= task.replicas then
       for backend, port in pairs(task.backends) do
-        follow(backend, core.backends[backend].servers, targets(copies, port, task.ports), is_replaced)
+        follow(backend, core.backends[backend].servers, targets(replicas, port, task.ports), is_replaced)
       end
-      task.copies = copies
+      task.replicas = replicas
     end
   end
 end
@@ -126,24 +126,24 @@ end
 local MAP, mapped = "/dev/null", {} -- its name in the configuration, and the verdict that it has for each network
 
 -- Other threads go on meanwhile. The smallest networks come first, so that those who may pass a maintenance are never shut out.
-local function follow_verdicts(verdicts)
+local function follow_marks(networks)
   local before = mapped
   mapped = {}
-  for _, entry in ipairs(verdicts) do
-    local network, verdict = entry[1], entry[2]
-    if before[network] ~= verdict then core.set_map(MAP, network, verdict) end
-    mapped[network], before[network] = verdict, nil
+  for _, entry in ipairs(networks) do
+    local network, marks = entry[1], entry[2]
+    if before[network] ~= marks then core.set_map(MAP, network, marks) end
+    mapped[network], before[network] = marks, nil
   end
   for network in pairs(before) do core.del_map(MAP, network) end
 end
 
 local function follow_all(files, has_started)
   if not files.id then return end
-  if files.id ~= copies_id then
-    follow_verdicts(files.verdicts)
+  if files.id ~= replicas_id then
+    follow_marks(files.networks)
     follow_changed(files, has_started and core.get_info().Stopping == 1)
   end
-  time, copies_id = files.time, files.id
+  time, replicas_id = files.time, files.id
 end
 
 local function now_ms()
@@ -155,11 +155,11 @@ end
 -- listed before it listens, and a burst of held requests would overflow a short listen queue. The kernel ignores connections beyond
 -- that queue, so a slow try means that the copy cannot keep up.
 local function admits(probes, target, has_waited)
-  probes[target] = probes[target] or { due = 0, turns = 0, gap = GAP_MS.least }
+  probes[target] = probes[target] or { due = 0, remaining = 0, gap = GAP_MS.least }
   local probe, began = probes[target], now_ms()
   if probe.listens and not has_waited then return true end
   if began < probe.due then return false end
-  if probe.turns == 0 then
+  if probe.remaining == 0 then
     probe.due = began + 2000
     local socket, address, port = core.tcp(), target:match("^(.+):(%d+)$")
     socket:settimeout(1)
@@ -168,23 +168,23 @@ local function admits(probes, target, has_waited)
     if probe.listens and now_ms() - began > 900 then probe.gap = math.min(4 * probe.gap, GAP_MS.most) end
     probe.due = now_ms() + LOOK_MS
     if not connected then return false end
-    probe.listens, probe.turns = true, TURNS
+    probe.listens, probe.remaining = true, BURST
   end
-  probe.turns, probe.due = probe.turns - 1, now_ms() + probe.gap
+  probe.remaining, probe.due = probe.remaining - 1, now_ms() + probe.gap
   return true
 end
 
 -- Returns the target of a request, if there is one, or else the hold for which it must wait.
 local function target_or_hold(name, port, has_waited)
-  local copies, hold, all = latest.copies[name], latest.holds[name], {}
-  for target in pairs(targets(copies or "", port, tasks[name].ports)) do all[#all + 1] = target end
+  local replicas, hold, all = latest.replicas[name], latest.holds[name], {}
+  for target in pairs(targets(replicas or "", port, tasks[name].ports)) do all[#all + 1] = target end
   local target = #all > 0 and all[math.random(#all)] or nil
   if not hold or os.time() >= hold.ends then return target end
-  if target and admits(hold.probes, target, has_waited) and copies == latest.copies[name] then return target end
+  if target and admits(hold.probes, target, has_waited) and replicas == latest.replicas[name] then return target end
   return nil, hold
 end
 
-local function has_room()
+local function may_hold_more()
   local count = 0
   for _, hold in pairs(latest.holds) do count = count + hold.waiting end
   return count < MOST_HELD
@@ -209,7 +209,7 @@ core.register_action("hold", { "http-req" }, function(txn)
   -- Without a launcher, a hold stays listed after its end. The backend's servers then take over, as they avoid a dead copy.
   if listed and os.time() >= listed.ends then return end
   local target, hold = target_or_hold(name, port)
-  if hold and has_room() then
+  if hold and may_hold_more() then
     local first = hold
     first.waiting = first.waiting + 1
     while hold and os.time() < first.ends do
@@ -252,7 +252,7 @@ core.register_fetches("follow", function(txn)
   txn:set_var("proc.held", (txn:get_var("proc.held") or "") .. files.held)
   follow_all(files, true)
   txn:set_var("proc.held", files.held)
-  return copies_id or "none"
+  return replicas_id or "none"
 end)
 core.register_fetches("copy", function(txn)
   local others = (slots[txn.f:be_name()] or {}).others or {}

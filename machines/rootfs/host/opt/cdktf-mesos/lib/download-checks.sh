@@ -32,8 +32,8 @@ all_fail() ( # PATTERN URL…
   ! grep --quiet --line-regexp ok "$work/reasons" && awk '!seen[$1]++ { printf "%s%s", (NR > 1 ? "; " : ""), $0 }' "$work/reasons"
 )
 
-# A new server's network may not be ready yet, so this tries for half a minute. Sets `reasons`: keep_failing PATTERN URL…
-keep_failing() {
+# A new server's network may not be ready yet, so this tries for half a minute. Sets `reasons`: fail_repeatedly PATTERN URL…
+fail_repeatedly() {
   ! wait_until 30 one_works "$@"
 }
 
@@ -45,7 +45,7 @@ check_repositories() {
   local urls reasons
   [[ -n $(missing_packages "${ROLE_PACKAGES[@]}") ]] || return 0
   mapfile -t urls < <(apt-get update --print-uris | sed -n "s/^'\([^']*InRelease\)'.*/\1/p")
-  if ((${#urls[@]} > 0)) && keep_failing "$UNREACHABLE" "${urls[@]}"; then
+  if ((${#urls[@]} > 0)) && fail_repeatedly "$UNREACHABLE" "${urls[@]}"; then
     node_log "apt reaches none of its repositories ($reasons); check the host's DNS, firewall and proxy with: sudo apt-get update"
   fi
 }
@@ -63,7 +63,7 @@ check_artifact() { # NAME URL…
   fi
   # shellcheck source=/dev/null
   source /etc/os-release
-  if keep_failing "$pattern" "${urls[@]//@CODENAME@/$VERSION_CODENAME}"; then
+  if fail_repeatedly "$pattern" "${urls[@]//@CODENAME@/$VERSION_CODENAME}"; then
     node_log "no source of 'artifacts.$name' answers ($reasons); correct the source or name another, or check the host's DNS, firewall and proxy"
   fi
 }

@@ -18,7 +18,7 @@ cluster_masters() {
 }
 
 # Asks the leader: the other masters redirect to it.
-cluster_ask_leader() {
+cluster_query_leader() {
   local path=$1 master
   for master in $MASTERS; do
     if mesos_get "$master:5050$path" --location-trusted; then return; fi
@@ -29,7 +29,7 @@ cluster_ask_leader() {
 # Weave's mesh shows which machines have no agent.
 cluster_agents() {
   local wanted=$1 more=$2 slaves report
-  slaves=$(cluster_ask_leader /slaves) || {
+  slaves=$(cluster_query_leader /slaves) || {
     echo "no master leads"
     return 1
   }
@@ -46,7 +46,7 @@ cluster_agents() {
 # Each machine must be connected to all others. Between hosts of your own, others may pass the packets on.
 cluster_mesh() { # AGENTS_AND_MASTERS MORE
   local wanted more=$2 both
-  both=$(cluster_ask_leader /slaves | jq --arg masters "$MASTERS" '($masters | split(" ")) as $all | $all - ($all - [.slaves[].hostname]) | length') || true
+  both=$(cluster_query_leader /slaves | jq --arg masters "$MASTERS" '($masters | split(" ")) as $all | $all - ($all - [.slaves[].hostname]) | length') || true
   wanted=$(($1 - ${both:-0}))
   weave_report | jq --raw-output --argjson wanted "$wanted" --argjson more "$more" --arg subnet "${WEAVE_SUBNET:-}" '
     (.Router.Peers // []) as $peers

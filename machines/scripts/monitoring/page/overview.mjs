@@ -60,7 +60,7 @@ function withoutProblems({ all, get }) {
 }
 
 /** The answer to "is all well?": its `tone`, a `title` for the tab, and its `parts`. */
-export function verdict(state) {
+export function overview(state) {
   const problems = problemsOf(state);
   const isSilenced = state.all("alertmanager_silences", { state: "active" }).some(({ value }) => value > 0);
   const silence = isSilenced && el("p.soft", "Messages are silenced. To see which: npx cdktf-mesos alerts");
@@ -73,7 +73,7 @@ export function verdict(state) {
 }
 
 /** The same when Prometheus does not answer. */
-export function noAnswer(error, since) {
+export function noResponse(error, since) {
   const title = "Prometheus does not answer";
   const rows = {
     Since: clock(since) + " (" + error.message + ")",
