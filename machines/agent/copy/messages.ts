@@ -2,8 +2,8 @@
  * The messages between the two ends of the command `cp`. One SSH session gets this program and a `Request`, and then:
  *
  * - From the agent: the agent sends a `Source` and its pieces.
- * - To the agent: the agent answers with `Ready`, gets the pieces, and answers "staged". Only "commit" then changes its files,
- *   and is answered with `Done`.
+ * - To the agent: the agent responds with `Ready`, gets the pieces, and responds "staged". Only "commit" then changes its files,
+ *   and gets the response `Done`.
  *
  * A file's name need not be UTF-8, so each character of a path stands for one byte; see `bytesOf`.
  */

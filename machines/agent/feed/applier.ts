@@ -5,7 +5,7 @@ import type { Machine } from "../machine";
 /** The pause after a failure, which doubles with each further one, in seconds. */
 const AGAIN = { leastSec: 0.25, mostSec: 10 };
 
-/** Passes the newest tables to each follower in turn. Versions that come meanwhile are skipped, except the last. */
+/** Passes the newest tables to one follower at a time. Versions that come meanwhile are skipped, except the last. */
 export class Applier {
   public readonly followers: readonly Follower[];
   private confirm?: () => void;

@@ -21,7 +21,7 @@ interface Reporters {
 /**
  * Keeps followers up to date for as long as the program runs.
  *
- * @param keptFile a file in `/run` that keeps the tables over a restart of the program
+ * @param keptFile a file in `/run` that caches the tables over a restart of the program
  */
 export function followFeed(
   machine: Machine,

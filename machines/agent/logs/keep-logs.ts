@@ -8,11 +8,11 @@ import type { Pauses } from "./pauses";
 
 /** The end of each file that stays on the disk. When the file takes twice as much, the part before it is freed. */
 export const KEPT_BYTES = 16 * 2 ** 20;
-/** The most that is read from one file before it is the next one's turn. */
+/** The most that is read from one file in one round. */
 export const TURN_BYTES = 512 * 1024;
 /** A last line without a newline counts as complete when its file has not changed for this long. */
 const QUIET_SEC = 2;
-/** The shortest time between two rounds, unless a file has more than a turn to read. */
+/** The shortest time between two rounds, unless a file has more to read than one round takes. */
 const ROUND_SEC = 1;
 /** The time between two searches of all sandboxes. They find changes in folders without a watch, and those that Linux has dropped. */
 export const SEARCH_SEC = 30;
@@ -52,7 +52,7 @@ export async function keepLogs(machine: LogsMachine, pauses: Pauses): Promise<vo
 
 const isTooLarge = ({ size, diskBytes }: Output): boolean => diskBytes > 2 * KEPT_BYTES && size > KEPT_BYTES;
 
-/** Gives each output a turn, and removes those from the set that have nothing left to read. */
+/** Reads a part of each output, and removes those from the set that have nothing left to read. */
 async function copyRound(machine: LogsMachine, offsets: Offsets, due: Set<string>) {
   const round = { hasPrinted: false, isBehind: false };
   for (const path of [...due]) {

@@ -74,7 +74,7 @@ class Retries {
     this.said = text;
   }
 
-  /** Repeats a step until it succeeds, after longer and longer pauses. While the unit stops, the first failure returns false. */
+  /** Repeats an attempt until it succeeds, after longer and longer pauses. While the unit stops, the first failure returns false. */
   public async insist(step: Step): Promise<boolean> {
     for (let pauseSec = 1; ; pauseSec = Math.min(2 * pauseSec, LONGEST_PAUSE_SEC)) {
       try {

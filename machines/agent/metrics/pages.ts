@@ -9,7 +9,7 @@ import { taskSamples } from "./task-samples";
 
 /** Tasks may ask without a password. So that they cannot keep Mesos busy, an answer is used for this long. */
 const FRESH_SEC = 5;
-/** The time for Mesos and Weave, which are all asked at once. The least patient node exporter waits 5 seconds. */
+/** The time for Mesos and Weave, which are all queried at once. The shortest timeout of a node exporter is 5 seconds. */
 const ANSWER_SEC = 4;
 /** The time for a script, which may hang on a broken disk. */
 const SCRIPT_SEC = 8;

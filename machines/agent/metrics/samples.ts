@@ -1,4 +1,4 @@
-/** Turns the answers of Mesos, Weave and Linux into lines for Prometheus. `labels` is a text such as `agent="10.0.1.7"`. */
+/** Turns the responses of Mesos, Weave and Linux into lines for Prometheus. `labels` is a text such as `agent="10.0.1.7"`. */
 
 /** A line for each value that is a number. */
 export function samples(prefix: string, labels: string, values: Readonly<Record<string, unknown>>): string[] {

@@ -39,7 +39,7 @@ export class LoadedRules {
     }
   }
 
-  /** Replaces the rules of a container in one step, unless it has these. Returns the reason if that fails. */
+  /** Replaces the rules of a container atomically, unless it has these. Returns the reason if that fails. */
   public async load(
     container: string,
     wanted: ContainerRules,

@@ -2,9 +2,9 @@ import type { Machine } from "../machine";
 import { stateFolder } from "./container-rules";
 import { RECORDS } from "./rules";
 
-/** The pause between two readings, the time in which all containers have their turn, and how long an ended one stays, in seconds. */
+/** The pause between two readings, the time in which all containers are read, and how long an ended one stays, in seconds. */
 const [READ_SEC, ROUND_SEC, KEEP_SEC] = [2, 40, 60];
-/** How many new containers each reading adds to those whose turn it is. */
+/** How many new containers each reading adds to those that are due. */
 const NEW_READS = 3;
 const MOST_LINES = 300;
 /** For how many seconds the kernel keeps an element of these sets. */
@@ -24,7 +24,7 @@ export function refusalLines(service: string, listing: string, now: number): str
 }
 
 /**
- * Keeps the file `refused`, which `follow-reboots` passes on to the launchers. Each reading costs a process, so containers take turns. New
+ * Writes the file `refused`, which `follow-reboots` passes on to the launchers. Reading a container costs a process, so they rotate. New
  * ones are read more often: a task that lacks a link often ends within seconds, and its sets go with its network.
  */
 export class RefusalReport {

@@ -57,7 +57,7 @@ export class Curl {
   }
 }
 
-/** @param text an answer with its headers, and with those of redirects and proxies before it */
+/** @param text a response with its headers, and with those of redirects and proxies before it */
 function lastAnswer(text: string): Answer {
   const [heads = "", head = ""] = /^(HTTP\/.*?\r\n\r\n)+/s.exec(text) ?? [];
   return {

@@ -37,7 +37,7 @@ export interface Source {
   get(kind: "manifests" | "blobs", name: string, ...headers: string[]): Part;
   /**
    * The launcher restarts a task with a tag by the digest that ran. Mesos does not find that in its store, where the image has the tag, and
-   * would ask the registry. So the agent keeps manifests and configurations by their digests. It keeps none of the masters' own images.
+   * would query the registry. So the agent caches manifests and configurations by their digests, but none of the masters' own images.
    */
   readonly kept?: { read(digest: string): string | undefined; write(text: string): void };
 }
@@ -93,7 +93,7 @@ export function configurationFor(source: Source, name: string): string {
  * The digest of the variant for this machine, which a task reports too. It gets only a manifest that it has not seen yet, because GET
  * counts against Docker Hub's limit.
  *
- * @param head gives the digest that a registry names in its answer to HEAD, if it does
+ * @param head gives the digest that a registry names in its response to HEAD, if it does
  */
 export function currentDigest(
   source: Source,
@@ -106,7 +106,7 @@ export function currentDigest(
   return { digest: variantIn(part) ?? digestOf(part.body) };
 }
 
-/** A manifest or an index that this agent has kept. */
+/** A manifest or an index that this agent has cached. */
 function keptManifest({ kept }: Source, digest: string): Part | undefined {
   const body = kept?.read(digest);
   if (body === undefined) return undefined;

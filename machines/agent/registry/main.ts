@@ -1,7 +1,7 @@
 /**
- * The bundle for images begins here: `node registry.js STEP URL [URL_ON_MASTER]`. The agent's `curl` and `ask-registries` run it.
+ * The bundle for images begins here: `node registry.js ACTION URL [URL_ON_MASTER]`. The agent's `curl` and `ask-registries` run it.
  *
- * - `manifest` prints the manifest at that URL as an answer of HTTP, and `configuration` prints the configuration.
+ * - `manifest` prints the manifest at that URL as an HTTP response, and `configuration` prints the configuration.
  * - `layer` logs in, and prints three lines for its download: the URL, the header with the login, and an option of curl.
  * - `digest` prints a `TagAnswer`.
  */

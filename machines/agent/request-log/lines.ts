@@ -2,7 +2,7 @@ import { maskedPath, PLAIN_PATH } from "../../protocol/request-log";
 import type { Rows } from "../../runtime/feed/table";
 
 /**
- * What HAProxy sends when a request ends. The visitor's texts come last. Only the host may have blanks, and HAProxy accepts no line break
+ * HAProxy's line when a request ends. The visitor's texts come last. Only the host may have blanks, and HAProxy accepts no line break
  * in it.
  *
  * @param hasProxies whether the client may be another than the peer. A request that HAProxy cannot read has only its peer

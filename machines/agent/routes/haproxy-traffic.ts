@@ -42,7 +42,7 @@ export function logging(isOn: boolean, hasProxies: boolean): string[] {
   ];
 }
 
-/** For the frontend. The map has no file: `copies.lua` fills it, so that a change needs no reload, and reaches kept connections too. */
+/** For the frontend. The map has no file: `copies.lua` fills it, so that a change needs no reload, and reaches open connections too. */
 export const VERDICT = `  http-request set-var(txn.verdict) var(txn.client),map_ip(/dev/null)
   http-request set-var(txn.challenge) bool(1) if { var(txn.verdict) -m found } METH_GET ${ACME_CHALLENGE}`;
 
@@ -112,7 +112,7 @@ export function maintenance(route: Route): string[] {
   );
 }
 
-/** Over HTTP/2, HAProxy cancels a stream whose body has not arrived yet, and the client then drops the answer. */
+/** Over HTTP/2, HAProxy cancels a stream whose body has not arrived yet, and the client then drops the response. */
 function refusal(answer: string, test: string): string[] {
   return [
     `  http-request wait-for-body time 5s if ${test} { fc_http_major eq 2 } !${IS_GRPC}`,

@@ -8,7 +8,7 @@ export interface HaproxyState {
   readonly replicas: string;
 }
 
-/** Asks HAProxy at `STATE_PATH`, which also makes it read the replicas. Undefined if it does not answer. */
+/** Queries HAProxy at `STATE_PATH`, which also makes it read the replicas. Undefined if it does not answer. */
 export type AskHaproxy = () => Promise<HaproxyState | undefined>;
 
 const UNIT = "mesos-router.service";

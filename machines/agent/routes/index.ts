@@ -15,7 +15,7 @@ const ANSWER_MS = 2000;
 
 /** The main process of `mesos-router-follow.service`. */
 export function followRoutes(machine: Machine): void {
-  // A kept connection would stay with a process that a reload has replaced.
+  // A keep-alive connection would stay with a process that a reload has replaced.
   const ask = () => askHaproxy({ host: "127.0.0.1", agent: false });
   const socket = `${routerPaths(machine.root).private}/statistics.sock`;
   const statistics = [

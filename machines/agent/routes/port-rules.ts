@@ -56,7 +56,7 @@ function targetsOf(port: DeclaredPort, declared: ReadonlySet<string>, replicas: 
 }
 
 /**
- * Leaves the ports that keep the client's address only the replicas on this agent. Any other would answer through its own agent.
+ * Leaves the ports that preserve the client's address only the replicas on this agent. Any other would answer through its own agent.
  *
  * @param local the addresses of this agent's containers
  */
@@ -68,7 +68,7 @@ export function withLocalTargets(ports: readonly ForwardedPort[], local: readonl
 /**
  * The kernel changes all rules at once, and remembers the replica of each open connection.
  *
- * @param traffic the blocks and the maintenance that hold now
+ * @param traffic the blocks and the maintenance that apply now
  */
 export function portRules(
   ports: readonly ForwardedPort[],
@@ -83,7 +83,7 @@ export function portRules(
     `table ip ${TABLE} {`,
     chain("arriving", "nat hook prerouting priority -110", [
       "fib daddr type != local accept",
-      // Masters ask the router for its state.
+      // Masters query the router for its state.
       ...(web.length > 0 ? masters : []).map((master) => `ip saddr ${master} tcp dport 80 accept`),
       ...web.flatMap(fromTasks),
       // Tasks still reach the agent itself, which answers their DNS queries on port 53.
@@ -92,7 +92,7 @@ export function portRules(
     ]),
     chain("leaving", "nat hook postrouting priority 90", [
       ...ports.filter((one) => one.keepClientAddress).map(keepingAddress),
-      // The answer must come back through this agent.
+      // The response must come back through this agent.
       ...[OWN, FROM_TASK].map((label) => `ct label ${label} masquerade`),
     ]),
     "chain refusing {\nmeta l4proto tcp reject with tcp reset\ndrop\n}",
@@ -169,7 +169,7 @@ export function staleFlows(ports: readonly ForwardedPort[], flows: string, addre
     [...addresses.matchAll(/^\S+ (?!lo |weave )\S+ +inet ([\d.]+)/gm)].map(([, address]) => address),
   );
   const serving = new Map(ports.map((one) => [`${one.protocol} ${one.agentPort}`, new Set(one.targets)]));
-  // The request comes first, and then the answer.
+  // The request comes first, and then the response.
   const flow = /^(\w+) .*? dst=(\S+) sport=\d+ dport=(\d+) .*?src=(\S+) dst=\S+ sport=(\d+)/gm;
   const stale = new Set<string>();
   for (const [, protocol, agent, port, replica, taskPort] of flows.matchAll(flow)) {

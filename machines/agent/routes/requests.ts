@@ -24,7 +24,7 @@ export function requestCounts(csv: string, services: readonly string[]): Request
 }
 
 /**
- * The tasks at which this router has no open request. HAProxy closes its connection to a task after each answer. Unlike its statistics,
+ * The tasks at which this router has no open request. HAProxy closes its connection to a task after each response. Unlike its statistics,
  * the kernel also knows the connections of the processes that a reload has replaced.
  */
 export async function withoutRequests(machine: Machine, drains: readonly Drain[]): Promise<Drain[]> {

@@ -29,7 +29,7 @@ const PACKAGES_SEC = 5;
 const MASTERS_SEC = 15;
 
 /**
- * Keeps the router of this agent as the masters describe it. New replicas only change a file, see `copies.lua`; routes and certificates
+ * Reconciles this agent's router with the masters' tables. New replicas only change a file, see `copies.lua`; routes and certificates
  * reload HAProxy. The kernel forwards published ports.
  */
 export class RoutesFollower implements Follower {

@@ -31,7 +31,7 @@ export function verdictLines(rules: readonly TrafficRule[]): string {
   return lines.join("");
 }
 
-/** The blocks and the maintenance that hold now. They end by this agent's clock, even if no launcher answers any more. */
+/** The blocks and the maintenance that apply now. They end by this agent's clock, even if no launcher answers any more. */
 export class Verdicts {
   public current: readonly TrafficRule[] = [];
   public lines = "";

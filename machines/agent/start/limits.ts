@@ -52,7 +52,7 @@ export interface Kernel {
 }
 
 /**
- * Has Mesos set the limits on resources, as one of its last steps.
+ * Has Mesos set the limits on resources, shortly before it starts the task.
  *
  * @throws Error with the fix if the kernel refuses one, of which Mesos would only name the error
  */

@@ -2,7 +2,7 @@
  * The bundle for our `mesos-containerizer` begins here: `node start.js REAL_PROGRAM ARGUMENT…`, with the arguments that Mesos has given.
  *
  * It has none of the task's variables, and reads them from its input. It prepares the container, and writes lines to descriptor 3: the
- * launch info, and the words of the command that the script then becomes.
+ * launch info, and the arguments of the command that the script then becomes.
  *
  * `node start.js fill-volumes REQUEST` is the task that fills volumes.
  */

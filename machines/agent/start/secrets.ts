@@ -47,7 +47,7 @@ export function withSecrets(info: LaunchInfo, own: ReadonlyMap<string, string>):
   return withVariables(info, variables);
 }
 
-/** The secret words of a task's command and health check, by the references that stand in their places. */
+/** The secret arguments of a task's command and health check, by the references that stand in their places. */
 export function secretWords(own: ReadonlyMap<string, string>): Map<string, string> {
   const words = [...own].filter(([name]) => name.startsWith(WORD_PREFIX));
   return new Map(words.map(([name, value]) => [wordReference(name), value]));

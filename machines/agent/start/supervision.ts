@@ -22,7 +22,7 @@ export interface Task {
   readonly user: User;
   /** As the image or the definition names it. */
   readonly program: string;
-  /** The secret words, by their references. */
+  /** The secret arguments, by their references. */
   readonly words: ReadonlyMap<string, string>;
   /** The number of the signal that stops it. */
   readonly stopSignal: number;

@@ -46,6 +46,6 @@ export interface Stored {
 }
 
 export interface Measured extends Stored {
-  /** The room that it takes on the disk. That of a volume includes its parts. */
+  /** The space that it takes on the disk. That of a volume includes its parts. */
   readonly bytes: number;
 }

@@ -8,7 +8,7 @@ const CONNECTION_MS = 15_000;
 type Pages = ReadonlyMap<string, () => Promise<string>>;
 
 /**
- * Answers one HTTP request on each connection. Node's own HTTP server drops its answer if the client closes its half of the connection
+ * Answers one HTTP request on each connection. Node's own HTTP server drops its response if the client closes its half of the connection
  * after the request, as the `wget` of BusyBox may, and it queues any number of requests.
  */
 export function metricsServer(pages: Pages): Server {

@@ -25,7 +25,7 @@ export interface Request extends Omit<UploadManifest, "source">, Local {
   readonly verb: (typeof VERBS)[number];
   /** Identifies the deploy; empty outside of one. */
   readonly run: string;
-  /** Whether to report the progress as events of a step. */
+  /** Whether to report the progress as events of a provisioner. */
   readonly asEvents?: boolean;
   readonly parts: readonly Part[];
 }

@@ -62,7 +62,7 @@ export interface Merge {
   /** In the order in which they must be carried out. */
   readonly steps: readonly Step[];
   readonly conflicts: ReadonlyMap<string, Reason>;
-  /** The record after these steps. */
+  /** The record after these edits. */
   readonly record: Uploaded;
 }
 
@@ -85,7 +85,7 @@ class Comparison implements Merge {
   public readonly record: Map<string, UploadEntry>;
   private readonly entries: Uploaded;
   private readonly leftOut: ReadonlySet<string>;
-  /** The contents that the steps so far give. */
+  /** The contents that the edits so far give. */
   private readonly planned = new Map<string, Content | undefined>();
   /** The entries of each database of this computer. */
   private readonly databases = new Map<string, UploadEntry[]>();

@@ -1,5 +1,5 @@
 /**
- * The parts of Mesos' answers that the launcher reads.
+ * The parts of Mesos' responses that the launcher reads.
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/readonly_handler.cpp
  * @see https://github.com/apache/mesos/blob/1.11.0/include/mesos/v1/mesos.proto

@@ -20,7 +20,7 @@ export interface Paths {
   readonly routerSettings: string;
   /** The certificates that this master has. */
   readonly certificates: string;
-  /** On the first master, the file that names the machine whose turn it is to reboot for updates. */
+  /** On the first master, the lock file that names the one machine that may reboot for updates. */
   readonly rebootTurn: string;
   /** The records from before a master was replaced. */
   readonly handOver: string;

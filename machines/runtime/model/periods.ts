@@ -19,9 +19,9 @@ export const DEFAULT_PERIODS = {
   SILENT_SEC: 50,
   /** Time limit to pull an image and fill volumes from it. */
   FILL_SEC: 1800,
-  /** Time for which a further replica of a service waits, so that the first replicas of other services get room first. */
+  /** Time for which a further replica of a service waits, so that the first replicas of other services get capacity first. */
   ROOM_SEC: 120,
-  /** Time for which a service that must restart after another one waits, so that replicas that lack room start first. */
+  /** Time for which a service that must restart after another one waits, so that replicas that lack capacity start first. */
   RESTART_SEC: 600,
   /** Time for which a task must be healthy to count as started. One without a health check may still be starting, and about to fail. */
   STABLE_SEC: 5,
@@ -54,7 +54,7 @@ export const DEFAULT_PERIODS = {
   GAP_SEC: 2,
   /** Time after an election in which no run starts: a leader that has lost its registry does not know which agents it lacks. */
   ELECTED_SEC: 5,
-  /** Pause after a run could not be started, as services need room too, and the time after which a run counts as late. */
+  /** Pause after a run could not be started, as services need capacity too, and the time after which a run counts as late. */
   AGAIN_SEC: 30,
   LATE_SEC: 300,
   /** Time limit for an agent to pull an image: its `--executor_registration_timeout`. */

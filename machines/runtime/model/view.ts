@@ -17,7 +17,7 @@ import type { Periods } from "./periods";
 
 /** The part of the leading master's state that the launcher needs. It is plain data, so that commands can get it from the launcher. */
 export interface View {
-  /** When the leader was asked, in seconds since 1970. */
+  /** When the leader was queried, in seconds since 1970. */
   readonly askedAt: number;
   /** Undefined if no leading master answered. The lists are then empty, although tasks may run. */
   readonly leader?: Leader;

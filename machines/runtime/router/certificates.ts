@@ -1,5 +1,5 @@
 /**
- * The file in which a master or an agent keeps the newest certificate of each name, and which masters share. Each line is
+ * The file in which a master or an agent stores the newest certificate of each name, and which masters share. Each line is
  * `NAME KEY_ID RENEW_AT END CHAIN`.
  */
 

@@ -20,7 +20,7 @@ export interface HttpRequest {
 }
 
 /**
- * Sends a request, and leaves its answer and its errors to the caller. The files with the secrets are read each time, as a deploy can
+ * Sends a request, and leaves its response and its errors to the caller. The files with the secrets are read each time, as a deploy can
  * change them. Without them, Mesos asks for no password.
  */
 export function sendToMesos({ files, paths }: Store, request: HttpRequest): http.ClientRequest {
@@ -58,7 +58,7 @@ export interface HttpAnswer {
 
 const ANSWER_MS = 5000;
 
-/** Sends a request, and reads its whole answer. Undefined if that does not come in time. */
+/** Sends a request, and reads its whole response. Undefined if that does not come in time. */
 export function askMesos(host: Store, request: HttpRequest): Promise<HttpAnswer | undefined> {
   return new Promise((done) => {
     const sent = sendToMesos(host, request);

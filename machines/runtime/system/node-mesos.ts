@@ -55,7 +55,7 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
       return state;
     },
     tasks: async () => tasksIn((await askLeader(GET_TASKS))?.toString()),
-    // An agent answers in turn, also requests that have timed out. If each of its tasks asked, all could time out for ever.
+    // An agent serves requests one at a time, even those that have timed out. With one for each task, all could time out for ever.
     agentState: oneAtATime(async (endpoint) =>
       parseJson(await ask({ endpoint, path: "/state", as: "operator" })),
     ),

@@ -1,5 +1,5 @@
 /**
- * Lets only one request for each key run at a time. All who ask meanwhile share the next one, so no answer is older than its question.
+ * Lets only one request for each key run at a time. Callers meanwhile share the next one, so no response is older than its call.
  */
 export function oneAtATime<T>(ask: (key: string) => Promise<T>): (key: string) => Promise<T> {
   const running = new Map<string, { readonly answer: Promise<T>; next?: Promise<T> }>();

@@ -39,7 +39,7 @@ export interface Files {
   /** The text of a file, or undefined if there is none. */
   read(path: string): string | undefined;
   /**
-   * Replaces a file in one step.
+   * Replaces a file atomically.
    *
    * @param mode default 0o600
    */
@@ -111,7 +111,7 @@ export interface WebRequest {
 }
 
 export interface WebAnswer {
-  /** Whether an answer came, with a status from 200 to 299. */
+  /** Whether a response came, with a status from 200 to 299. */
   readonly ok: boolean;
   /** The body, or the reason why no answer came. */
   readonly text: string;
@@ -165,7 +165,7 @@ export interface Mesos {
   /**
    * `/state` of the leading master.
    *
-   * @param last an earlier result. If the answer is the same, that object is returned, because parsing a large one is expensive
+   * @param last an earlier result. If the response is the same, that object is returned, because parsing a large one is expensive
    */
   state(last?: MasterState): Promise<MasterState | undefined>;
   /** All that the leading master knows of tasks, with reasons and messages. */

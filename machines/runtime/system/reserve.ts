@@ -13,7 +13,7 @@ import type { Files } from "./ports";
 
 const FULL = ["ENOSPC", "EDQUOT"];
 const SMALL_BYTES = 4096;
-/** A large spare holds the largest vital file, with at least this much room to grow. */
+/** A large spare holds the largest vital file, with at least this much space to grow. */
 const GROWTH_BYTES = 64 * 1024;
 const LARGE_SPARES = 8;
 /** A try fails if another process takes that spare, or if the file system needs a block anyway. It then frees the spare for the next. */
@@ -28,7 +28,7 @@ export interface Reserve {
   readonly smallSpares: number;
 }
 
-/** Each vital file that is written while the disk has room also refills the reserve. */
+/** Each vital file that is written while the disk has free space also refills the reserve. */
 export function withReserve(files: Files, reserve: Reserve): Files {
   return {
     ...files,
@@ -46,7 +46,7 @@ export function withReserve(files: Files, reserve: Reserve): Files {
   };
 }
 
-/** Adds the missing spares, as far as the disk has room. */
+/** Adds the missing spares, as far as the disk has free space. */
 export function refill({ folder, smallSpares }: Reserve, largestBytes = 0): void {
   const largeBytes = (Math.ceil(largestBytes / GROWTH_BYTES) + 1) * GROWTH_BYTES;
   const draft = `${folder}/${process.pid}.new`;

@@ -39,7 +39,7 @@ interface Summary {
 export class BackupRun {
   private readonly restic = new Restic();
   private readonly archive: string;
-  /** The open lock file of this agent. Its backups run one at a time, so that it needs room for one copy only. */
+  /** The open lock file of this agent. Its backups run one at a time, so that it needs space for one copy only. */
   private turn = -1;
   private copy?: VolumeCopy;
   /** When the last stream began, in milliseconds since 1970. */

@@ -98,7 +98,7 @@ export class Restic {
   /**
    * Removes the locks that killed runs have left.
    *
-   * restic judges a recent lock of this host by its process id, and even sends that a signal. Ids from outside this container mean nothing
+   * restic checks a recent lock of this host by its process id, and even sends that a signal. Ids from outside this container mean nothing
    * here, so nothing is removed while there is such a lock.
    *
    * @param ended the id of a restic of this run that has ended

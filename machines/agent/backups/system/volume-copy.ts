@@ -8,11 +8,11 @@ import { type Job, RUN } from "./job";
 export interface VolumeCopy {
   readonly id: string;
   readonly origin: string;
-  /** Whether the agent has no room for a file. The volume's tasks then pause while the archive is read, which is possible only once. */
+  /** Whether the agent lacks space for a file. The volume's tasks then pause while the archive is read, which is possible only once. */
   readonly isStream: boolean;
   /** Lets a program read the archive from its beginning. `problem` is the reason why a stream has broken off. */
   read<T>(reader: (file: number) => Promise<T>): Promise<{ result: T; problem?: string }>;
-  /** Frees its room. */
+  /** Frees its disk space. */
   close(): void;
 }
 

@@ -125,7 +125,7 @@ class Session {
     this.input = new Input(this.connection.output, "the connection to the agent broke off");
     this.wire = new Wire(this.input, this.connection.input, warn);
     this.connection.input.write(program);
-    // A failure shows when the answer is read.
+    // A failure shows when the response is read.
     this.wire.send({ ...flags, place, path, source } satisfies Request).catch(() => undefined);
   }
 

@@ -74,7 +74,7 @@ export class LogFiles {
   }
 
   /**
-   * Deletes the files that are too old, and as many more as leave room for a whole new one.
+   * Deletes the files that are too old, and as many more as leave space for a whole new one.
    *
    * @param beginsFile if so, and the disk is nearly full, it frees as much as the last file has taken
    */

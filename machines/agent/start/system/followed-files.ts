@@ -44,7 +44,7 @@ function copiedPaths(entries: Iterable<string>): Set<string> {
   return new Set([...entries].flatMap((entry) => /^(\/.*?)\/\/(?!seen|followed)/s.exec(entry)?.[1] ?? []));
 }
 
-/** Names the path in the error of a step. */
+/** Names the path in any error. */
 function copying(path: string, step: () => void): void {
   try {
     step();
@@ -247,7 +247,7 @@ class Follower {
       try {
         copying(path, () => (copy(from, `${here}/${NEW}`), rename(`${here}/${NEW}`, to)));
       } catch (error) {
-        // A part of a file must not keep the disk full, as the next start needs room for the record.
+        // A part of a file must not keep the disk full, as the next start needs space for the record.
         remove(`${here}/${NEW}`);
         throw error;
       }

@@ -1,4 +1,4 @@
-/** Prepares a container as Docker would. The steps run in the sandbox and in the mounts of the task's executor, which the machine does not see. */
+/** Prepares a container as Docker would. It runs in the sandbox and in the mounts of the task's executor, which the machine does not see. */
 import * as fs from "node:fs";
 import { hostname } from "node:os";
 import { resolve } from "node:path";

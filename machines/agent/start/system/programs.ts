@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 /** The folder of our programs that stay beside a task. */
 export const OWN = resolve(__dirname, "../images/bin");
 
-/** A word of a command. The program gets an open file in place of a descriptor, by a path that no link can change. */
+/** An argument of a command. The program gets an open file in place of a descriptor, by a path that no link can change. */
 export type Word = string | { readonly descriptor: number };
 
 /** Newer versions of util-linux, as in Debian 13, mount with move_mount(2), which does not follow those paths. See ENVIRONMENT in mount(8). */

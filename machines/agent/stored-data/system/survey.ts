@@ -14,7 +14,7 @@ import type { Kind, Request, Stored } from "../messages";
 export interface Places {
   /** It has a folder for each cluster. */
   readonly volumes: string;
-  /** The script `volumes` keeps a file there for each volume that any stack has on this agent. It begins with the volume's folder. */
+  /** The script `volumes` stores a file there for each volume that any stack has on this agent. It begins with the volume's folder. */
   readonly held: string;
 }
 

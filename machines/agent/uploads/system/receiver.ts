@@ -205,7 +205,7 @@ class Receiver {
 
   private stageAgain(entry: UploadEntry, kept: string): boolean {
     if (sizeOf(entry.content) === undefined || this.keepIfIntact(entry)) return true;
-    // A kept link may lie above the path.
+    // A retained link may lie above the path.
     const real = `${fs.realpathSync(this.request.folder)}${kept.slice(this.request.folder.length)}`;
     if (fs.existsSync(real) && fs.realpathSync(real) === real && fs.statSync(real).isFile())
       fs.linkSync(kept, this.store.staged(entry));

@@ -21,7 +21,7 @@ import type { Part, Request } from "../request";
 const CHUNK = 1 << 18;
 
 /**
- * Prints a request. For `send`, it reads the answer to `survey` from its input.
+ * Prints a request. For `send`, it reads the response to `survey` from its input.
  *
  * @param program the file of this program, beside the manifest
  * @param overwrite paths in the volume in which this computer wins conflicts

@@ -171,7 +171,7 @@ export class UploadStore {
   }
 }
 
-/** The place for the old content of a step. One that exists nowhere else gets a folder whose name `tidy` takes for no time in the past. */
+/** The place for the old content of an edit. One that exists nowhere else gets a folder whose name `tidy` takes for no time in the past. */
 export function keptFile(keptFolder: string, { path, withdraws }: Step): string {
   return `${withdraws === "changed" ? keptFolder.replace(/[^/]*$/, "secrets-$&") : keptFolder}/${path}`;
 }

@@ -13,7 +13,7 @@ const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
 /** Errors that mean that a path is not what it was taken for. */
 const MISMATCH = ["ENOENT", "ENOTDIR", "ELOOP", "EEXIST", "ENOTEMPTY", "EISDIR", "ENAMETOOLONG"];
 
-/** The files outside the data that a step needs. */
+/** The files outside the data that an edit needs. */
 export interface StepFiles {
   /** The new content. */
   readonly staged: string;
@@ -44,7 +44,7 @@ export class VolumeTree implements Remote {
   }
 
   /**
-   * Carries out a step, unless a task has changed the path meanwhile. A second call changes nothing.
+   * Applies an edit, unless a task has changed the path meanwhile. A second call changes nothing.
    *
    * @returns whether the path now has the new content
    */

@@ -35,7 +35,7 @@ async function series(query, name) {
 }
 
 /**
- * Asks for the state of the cluster: `alerts`, the time `now` of Prometheus, `all(name, labels)` for the series of a name that have these
+ * Fetches the state of the cluster: `alerts`, the time `now` of Prometheus, `all(name, labels)` for the series of a name that have these
  * labels, and `get(name, labels)` for the value of the first.
  */
 export async function fetchState() {

@@ -35,7 +35,7 @@ function masterCard({ get }, master) {
   return card("Master " + master, of("mesos_master_elected") === 1 ? "leads" : "stands by", false, load);
 }
 
-/** A card for each machine, with its load and its room. Agents that are away come first. */
+/** A card for each machine, with its load and its capacity. Agents that are away come first. */
 export function machines(state) {
   const agents = namesIn(state.all("agent:up"), "agent");
   const masters = namesIn(state.all("mesos_up"), "master");

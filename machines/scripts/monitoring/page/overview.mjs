@@ -59,7 +59,7 @@ function withoutProblems({ all, get }) {
   return { tone: "good", title: "All is well", parts: [el("p.soft", counts.filter(Boolean).join(" · "))] };
 }
 
-/** The answer to "is all well?": its `tone`, a `title` for the tab, and its `parts`. */
+/** The cluster's health at a glance: its `tone`, a `title` for the tab, and its `parts`. */
 export function overview(state) {
   const problems = problemsOf(state);
   const isSilenced = state.all("alertmanager_silences", { state: "active" }).some(({ value }) => value > 0);

@@ -7,7 +7,7 @@ const EXECUTOR = 32 * MIB;
 
 const memoryLimit = (of) => of("task:memory:limit") ?? of("task:memory:reserved");
 
-/** Advice on the size of a task, by the same rules as in `status --usage`. Too much is judged by the last day, after an hour of it. */
+/** Advice on the size of a task, by the same rules as in `status --usage`. Too much is evaluated over the last day, after an hour of it. */
 function sizeNote(of) {
   const [memory, cpu] = [of("task:memory:reserved"), of("task:cpus:reserved")];
   if (of("task:memory:used") >= 0.9 * (memoryLimit(of) + EXECUTOR))

@@ -1,25 +1,25 @@
--- Part of HAProxy: keeps the servers of each backend equal to the copies that may get requests, without a reload.
+-- Part of HAProxy: reconciles the servers of each backend with the replicas that may get requests, without a reload.
 --
--- The agent writes the copies to a file and asks for the router's state, which runs the fetch "follow". A process that a reload has
--- replaced cannot be asked, but its kept connections may still bring a request. So it runs that fetch before each one.
+-- The agent writes the replicas to a file and queries the router's state, which runs the fetch "follow". A process that a reload has
+-- replaced cannot be queried, but its open connections may still bring a request. So it runs that fetch before each one.
 --
--- From HAProxy 2.9 on, a replaced process ignores a new address of a server. So it only gives up servers, and reaches newer copies
+-- From HAProxy 2.9 on, a replaced process ignores a new address of a server. So it only gives up servers, and reaches newer replicas
 -- through the server "direct".
 --
--- While a task restarts on purpose, the action "hold" lets its requests wait until a copy listens. Nothing of them is sent before.
+-- While a task restarts on purpose, the action "hold" lets its requests wait until a replica listens. Nothing of them is sent before.
 --
--- The same file has the verdicts on the networks of clients, for blocks and maintenance. They go into a map of HAProxy.
+-- The same file has the marks of the networks of clients, for blocks and maintenance. They go into a map of HAProxy.
 local RUN = "/run/mesos-router/"
 
 local MOST_HELD = 1000 -- of all tasks together; each request has a connection and a buffer
 local LOOK_MS = 40 -- between two looks of a held request, on average
-local GAP_MS = { least = 2, most = 64 } -- between two held requests that go to one copy
-local BURST = 4 -- held requests that go to a copy after each try to connect
+local GAP_MS = { least = 2, most = 64 } -- between two held requests that go to one replica
+local BURST = 4 -- held requests that go to a replica after each try to connect
 
 local time, replicas_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
-local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", and the "copies" that they have, as text
-local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the copies without one
+local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", and the "replicas" that they have, as text
+local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the replicas without one
 
 local function read(name)
   local file = io.open(RUN .. name)
@@ -31,13 +31,13 @@ end
 
 local latest = { replicas = {}, holds = {}, held = "/", networks = {} }
 
--- The agent's files: their "id" and "time", by task its "copies" as text and its hold, and the "held" tasks between slashes.
+-- The agent's files: their "id" and "time", by task its "replicas" as text and its hold, and the "held" tasks between slashes.
 local function read_latest()
   local before = latest
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id or (id == latest.id and its_time == latest.time) then return latest end
   local text, new = read("copies") or "", { id = id, time = its_time, replicas = {}, holds = {}, held = "/", networks = {} }
-  -- Without "%f", Lua would try each letter of a long verdict as the start of a name, and so stall HAProxy for seconds.
+  -- Without "%f", Lua would try each letter of a long list of marks as the start of a name, and so stall HAProxy for seconds.
   for name, replica in text:gmatch("%f[%g](%S+) (%S+ %S+) %S+\n") do
     new.replicas[name] = (new.replicas[name] or "") .. replica .. "\n"
   end
@@ -63,7 +63,7 @@ local function find_tasks()
   end
 end
 
--- The targets of a backend. While an update changes the only port of a task, each copy gets requests at its own.
+-- The targets of a backend. While an update changes the only port of a task, each replica gets requests at its own.
 local function targets(replicas, port, routed)
   local found = {}
   for address, ports in replicas:gmatch("(%S+) ([%d,]*%d)%S*") do -- without published ports
@@ -101,7 +101,7 @@ local function follow(name, servers, wanted, is_replaced)
       oldest = table.remove(gone)
       free(oldest)
     end
-    if not oldest then break end -- more copies than are declared: they are about to end
+    if not oldest then break end -- more replicas than are declared: they are about to end
     local address, port = target:match("^(.+):(%d+)$")
     servers[oldest]:set_addr(address, port)
     servers[oldest]:set_ready()
@@ -123,7 +123,7 @@ local function follow_changed(files, is_replaced)
   end
 end
 
-local MAP, mapped = "/dev/null", {} -- its name in the configuration, and the verdict that it has for each network
+local MAP, mapped = "/dev/null", {} -- its name in the configuration, and the marks that it has for each network
 
 -- Other threads go on meanwhile. The smallest networks come first, so that those who may pass a maintenance are never shut out.
 local function follow_marks(networks)
@@ -151,9 +151,9 @@ local function now_ms()
   return now.sec * 1000 + now.usec // 1000
 end
 
--- Whether a request may go to a copy now. One request at a time tries to connect, for all others: a copy without a health check is
+-- Whether a request may go to a replica now. One request at a time tries to connect, for all others: a replica without a health check is
 -- listed before it listens, and a burst of held requests would overflow a short listen queue. The kernel ignores connections beyond
--- that queue, so a slow try means that the copy cannot keep up.
+-- that queue, so a slow try means that the replica cannot keep up.
 local function admits(probes, target, has_waited)
   probes[target] = probes[target] or { due = 0, remaining = 0, gap = GAP_MS.least }
   local probe, began = probes[target], now_ms()
@@ -206,7 +206,7 @@ end
 core.register_action("hold", { "http-req" }, function(txn)
   local name, port = txn.f:be_name():match("^(.+):(%d+):")
   local listed = latest.holds[name]
-  -- Without a launcher, a hold stays listed after its end. The backend's servers then take over, as they avoid a dead copy.
+  -- Without a launcher, a hold stays listed after its end. The backend's servers then take over, as they avoid a dead replica.
   if listed and os.time() >= listed.ends then return end
   local target, hold = target_or_hold(name, port)
   if hold and may_hold_more() then

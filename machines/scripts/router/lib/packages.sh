@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the packages of the router from the distribution. Sourced after the node's node.sh; holds a function only.
+# Installs the packages of the router from the distribution. Sourced after the node's node.sh; defines a function only.
 
 # Installs programs that the machine lacks: packages_install PROGRAM…, each from the package of its name, or given as PROGRAM:PACKAGE.
 #

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # used by the scripts that source this file
-# Paths of the router's files, and the files that masters share. Sourced, also by the launcher; holds functions and paths only.
+# Paths of the router's files, and the files that masters share. Sourced, also by the launcher; defines functions and paths only.
 #
 # Each Mesos master serves $ROUTER_SHARED/public as /assets/cdktf-mesos, and asks for no password there:
 #

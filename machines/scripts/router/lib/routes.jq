@@ -9,7 +9,7 @@ def certificate($router):
 # The only networks whose visitors pass a route, or null.
 def networks($router): if .hasDefaultCidrs then $router.defaultCidrs // .cidrs else .cidrs // $router.defaultCidrs end;
 
-# All routes of the input, each with its "task" and "copies", in the order in which the router tries them.
+# All routes of the input, each with its "task" and "copies" (its number of replicas), in the order in which the router tries them.
 def routes($router):
   [inputs | select(. != "") | capture("^(?<task>[^ ]+) (?<json>.*)$") | .task as $task | .json | fromjson | .copies as $copies
     | .routes[] | . + {task: $task, copies: $copies, certificate: certificate($router)}]

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The configuration of keepalived, by which agents share an address: https://www.keepalived.org/manpage.html. Sourced after router.sh;
-# holds functions only.
+# defines functions only.
 
 # Prints the interface, the own address and the prefix length of the network that holds an address; nothing if this host is not in it.
 shared_address_link() {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The EBS disks of volumes. Sourced after node.sh; holds functions and a period only. DISK is the id of a disk, and DEVICE the name under
+# The EBS disks of volumes. Sourced after node.sh; defines functions and a period only. DISK is the id of a disk, and DEVICE the name under
 # which AWS has attached it.
 
 # How long a disk may take to appear, to grow or to become free, in seconds.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The state of an agent's volumes, and of their last backups. Sourced after node.sh; holds functions and paths only.
+# The state of an agent's volumes, and of their last backups. Sourced after node.sh; defines functions and paths only.
 
 # A file for each volume that is here now, with its folder, and its disk and device if it has one.
 VOLUMES_HELD=$NODE_ETC/held-volumes

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Makes the pull of an image wait for another pull that downloads a shared layer. Sourced; holds functions and paths only.
+# Makes the pull of an image wait for another pull that downloads a shared layer. Sourced; defines functions and paths only.
 #
 # Mesos pulls images side by side, and each would download and extract that layer again. It skips the layers that are in its store when it
 # gets a manifest: https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/provisioner/docker/registry_puller.cpp

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Runs the registry client in registry.js, which asks this file for logins. Sourced; holds functions and paths.
+# Runs the registry client in registry.js, which asks this file for logins. Sourced; defines functions and paths.
 
 REGISTRY_LOGINS=/etc/cdktf-mesos/secrets/docker.json
 REGISTRY_LOCKS=/run/cdktf-mesos-registries
 MASTER_OPTIONS=(--config /etc/cdktf-mesos/secrets/curl --noproxy '*')
 
-# See machines/agent/registry/main.ts: registry_client STEP URL [URL_ON_MASTER]
+# See machines/agent/registry/main.ts: registry_client ACTION URL [URL_ON_MASTER]
 registry_client() {
   JOIN_SECRET=${JOIN_SECRET:-} /opt/cdktf-mesos-node/node --v8-pool-size=1 "${BASH_SOURCE[0]%/*}/registry.js" "$@" </dev/null
 }

@@ -20,7 +20,7 @@ my %REFUSED = (
 my %LIMITED = (clone => [56, 120, 220], unshare => [272, 310, 97], socket => [41, 359, 198]);
 my ($CLONE3, $X32_CALL, $CLONE_NEWUSER, $AF_ALG, $AF_VSOCK) = (435, 0x40000000, 0x10000000, 38, 40);
 
-# Instructions of BPF, places in `struct seccomp_data`, and verdicts.
+# Instructions of BPF, places in `struct seccomp_data`, and return values.
 my ($LOAD, $EQUALS, $HAS_BIT, $RETURN) = (0x20, 0x15, 0x45, 0x06);
 my ($NUMBER, $ARCHITECTURE, $FIRST_ARGUMENT) = (0, 4, 16);
 my ($ALLOW, $EPERM, $ENOSYS) = map { instruction($RETURN, $_) } 0x7fff0000, 0x50000 | 1, 0x50000 | 38;

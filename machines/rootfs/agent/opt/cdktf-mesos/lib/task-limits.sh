@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Limits the swap and the processes of containers. Sourced by mesos-containerizer and prepare-agent; holds functions.
+# Limits the swap and the processes of containers. Sourced by mesos-containerizer and prepare-agent; defines functions.
 
 # Forbids a container to swap, and limits its processes and threads: limit_container /sys/fs/cgroup/mesos/CONTAINER
 #

@@ -46,7 +46,7 @@ sub start_init {
   # The task can open the agent's Perl as /proc/1/exe.
   make_read_only($^X, 0);
   fcntl($_, $F_SETFD, 0) for $ready, $stdout, $stderr;
-  # A new program has nothing of the executor in its memory. The task's variables must not steer it, so it only gets room for them.
+  # A new program has nothing of the executor in its memory. The task's variables must not steer it, so it only gets space for them.
   %ENV = (R => ' ' x (length(join "\0", @{ $how{variables} }) - length 'R='));
   exec $^X, $INIT, map { fileno $_ } $ready, $stdout, $stderr or fail("starting the task: cannot run $INIT: $!");
 }

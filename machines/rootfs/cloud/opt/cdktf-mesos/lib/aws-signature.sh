@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Signs requests to services of AWS, also before a machine has our programs for Node. Sourced by aws.sh; holds functions only.
+# Signs requests to services of AWS, also before a machine has our programs for Node. Sourced by aws.sh; defines functions only.
 #
 # `curl --aws-sigv4` cannot do this everywhere: version 7.81, which Ubuntu 22.04 has, leaves out the headers that begin with X-Amz.
 # AWS then refuses the credentials of a role, whose session token is in such a header.

@@ -22,7 +22,7 @@ aws_access() {
     && AWS_CREDENTIALS=$(aws_credentials) && AWS_ACCESS_END=$((SECONDS + AWS_ACCESS_SEC))
 }
 
-# Sends a text from standard input to a service, and prints the answer: aws_call SERVICE TYPE [TARGET]
+# Sends a text from standard input to a service, and prints the response: aws_call SERVICE TYPE [TARGET]
 aws_call() {
   local body
   body=$(cat) && aws_access || return
@@ -30,7 +30,7 @@ aws_call() {
     --config <(aws_signed "$1" "$AWS_REGION" "$AWS_DOMAIN" "$AWS_CREDENTIALS" "$2" "${3:-}" "$body")
 }
 
-# Sends a JSON document from standard input, and prints the answer: aws_json SERVICE ACTION
+# Sends a JSON document from standard input, and prints the response: aws_json SERVICE ACTION
 aws_json() {
   aws_call "$1" application/x-amz-json-1.1 "$2"
 }

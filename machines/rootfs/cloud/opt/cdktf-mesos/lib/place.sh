@@ -14,7 +14,7 @@ aws_token() {
   curl --fail --silent --max-time 5 --request PUT --header "X-aws-ec2-metadata-token-ttl-seconds: 60" "$AWS_METADATA/api/token"
 }
 
-# An answer of the metadata service; nothing if it has none.
+# A response of the metadata service; nothing if it has none.
 aws_metadata() {
   local token
   token=$(aws_token) && curl --fail --silent --max-time 5 --header "X-aws-ec2-metadata-token: $token" "$AWS_METADATA/meta-data/$1"

@@ -62,7 +62,7 @@ artifact_routes() {
     .image, .version, .sha256, .keyUrl, .keyFingerprint, .codename] | map(. // "") | join("|")' "$artifact_table"
 }
 
-# What the first route of an artifact takes from the distribution: its package, or gpg and gpgv to trust another repository. It does without
+# The distribution's part in an artifact's first route: its package, or gpg and gpgv to trust another repository. It does without
 # jq, which may not be there yet.
 artifact_package() {
   local routes

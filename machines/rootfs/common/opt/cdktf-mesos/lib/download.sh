@@ -20,7 +20,7 @@ artifact_download() {
   return "$status"
 }
 
-# What differs from its checksum is no failure among others: somebody has changed it, and the boot stops here.
+# A wrong checksum is no ordinary failure: somebody has changed the file, and the boot stops here.
 artifact_fetch() {
   local name=$1 file=$2 sum
   download "$ROUTE_URL" "$file" || return

@@ -66,13 +66,13 @@ wait_until() {
   done
 }
 
-# A file for a moment, where there is room when the disk is full.
+# A temporary file, in a place that has space when the disk is full.
 node_temporary() {
   mktemp /run/cdktf-mesos.XXXXXXXX
 }
 
 # Puts what a command prints into a file, if that changes the file. A command that fails ends the script. Where there is no
-# room, the file stays as it is.
+# free space, the file stays as it is.
 node_write() {
   local path=$1 mode=$2 new
   shift 2

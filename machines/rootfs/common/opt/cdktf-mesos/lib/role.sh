@@ -15,7 +15,7 @@ for role in master agent; do
 done
 : "${ROLES[0]:?this machine has no file of a role}"
 
-# Calls the function ROLE_STEP of each role that has one: each_role STEP
+# Calls the function ROLE_PHASE of each role that has one: each_role PHASE
 each_role() {
   local role
   for role in "${ROLES[@]}"; do

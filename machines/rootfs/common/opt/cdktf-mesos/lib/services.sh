@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# What services of nodes answer, as details of checks. Sourced after node.sh.
+# The responses of a node's services, as details of checks. Sourced after node.sh.
 
 # The services are on machines of the cluster, which no proxy reaches.
 unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
 
-# Asks Mesos as the operator; a host that does not answer is not waited for.
+# Queries Mesos as the operator; a host that does not answer is not waited for.
 mesos_get() {
   local url=$1
   shift

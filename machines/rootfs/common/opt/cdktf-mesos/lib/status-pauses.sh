@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The pauses between two rounds of checks. Sourced by status.sh. User-data has no room for it, and nobody waits before Terraform uploads it.
+# The pauses between two rounds of checks. Sourced by status.sh. User-data has no space for it, and nobody waits before Terraform uploads it.
 
 # Processor time that commands had used before the last round, in hundredths of a second.
 STATUS_USED=

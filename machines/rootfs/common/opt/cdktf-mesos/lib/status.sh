@@ -12,7 +12,7 @@ status_add() {
   STATUS_CHECKS+=("$1" "$2" "${3//$'\n'/; }")
 }
 
-# What a command prints is the detail; where it fails, what was asked for is not there yet.
+# A command's output is the detail. If the command fails, the check is still waiting.
 status_ask() {
   local name=$1 outcome=ok detail
   shift
@@ -87,7 +87,7 @@ report_tails() {
   done
 }
 
-# [--json] [--wait SECONDS] WORD…, then checks with those words: status_main "$@" calls checks WORD….
+# [--json] [--wait SECONDS] ARG…, then checks with those arguments: status_main "$@" calls checks ARG….
 status_main() {
   local json='' seconds=0
   while [[ ${1:-} == --* ]]; do

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The TLS files and settings of Mesos and its clients, if this node gets the key of the cluster's authority. Sourced by join-node.
 
-# One file for all who ask: this node's key, its certificate, and the authority's.
+# One file for all clients: this node's key, its certificate, and the authority's.
 TLS_PEM=$NODE_SECRETS/tls.pem
 
 # A Mesos that was built without TLS would ignore tls.env. It also lacks this flag.
@@ -41,7 +41,7 @@ tls_env() {
   printf 'MESOS_%s\n' HTTP_{COMMAND_EXECUTOR,EXECUTOR_DOMAIN_SOCKETS}=true DOMAIN_SOCKET_LOCATION=systemd:executors
 }
 
-# How curl asks Mesos, as the operator.
+# curl's settings for requests to Mesos, as the operator.
 curl_config() {
   printf 'user = "operator:%s"\n' "$MESOS_OPERATOR_SECRET"
   [[ -n ${TLS_AUTHORITY_KEY:-} ]] || return 0

@@ -17,7 +17,7 @@ cluster_masters() {
   ((known == wanted))
 }
 
-# Asks the leader: the other masters redirect to it.
+# Queries the leader: the other masters redirect to it.
 cluster_query_leader() {
   local path=$1 master
   for master in $MASTERS; do

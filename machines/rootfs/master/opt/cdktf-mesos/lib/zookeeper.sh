@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ZooKeeper's four-letter words. Sourced; holds functions only.
+# ZooKeeper's four-letter words. Sourced; defines functions only.
 
 zookeeper_ask() {
   # shellcheck disable=SC2016 # the inner shell expands
