@@ -148,7 +148,7 @@ describe("check-host", () => {
     [
       "a terminal",
       "[[ -z ${NO_TERMINAL-} ]] || exit 1",
-      "sudo must work without a terminal, which later steps do not have; as root, run: echo 'Defaults:me !requiretty'",
+      "sudo must work without a terminal, which later scripts do not have; as root, run: echo 'Defaults:me !requiretty'",
     ],
   ])("shows a user whose sudo asks for %s how to change that", async (_, sudo, words) => {
     sandbox.command("sudo", sudo);

@@ -258,7 +258,7 @@ describe("a copy with --replace", () => {
 
   it.each([
     ["2M", "no space left"],
-    ["20M", "has room for"],
+    ["20M", "to spare"],
   ])("keeps the old file if %s do not fit", async (size, message) => {
     sh(`truncate -s ${size} large`);
     await expect(push("large", container("/a"))).rejects.toThrow(message);

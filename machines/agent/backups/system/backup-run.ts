@@ -114,7 +114,7 @@ export class BackupRun {
   private beginStream(): void {
     refuseAnotherStream(this.job);
     this.streamedAt = Date.now();
-    console.log("the agent has no room for a copy, so the volume's tasks pause for the whole transfer");
+    console.log("the agent has no free space for a copy, so the volume's tasks pause for the whole transfer");
   }
 
   /** Waits for restic, and stops it if it is about to fill the disk of a repository on this agent. */

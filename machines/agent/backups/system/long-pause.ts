@@ -23,6 +23,6 @@ export function refuseAnotherStream(job: Job): void {
   if (Math.abs(Date.now() - failedAt) >= REST_MIN * 60_000) return;
   throw new Error(
     `the last try has paused the tasks for a long time and then failed, so the job does not stream again for ${REST_MIN} minutes; ` +
-      "make room for a copy on the agent, or raise 'timeLimitSec' if the try ran out of time",
+      "free up space for a copy on the agent, or raise 'timeLimitSec' if the try ran out of time",
   );
 }

@@ -130,7 +130,7 @@ function roomGuard({ tree }: Site): Guard {
     const room = Math.max(0, unit * free - Math.min(SPARE, Math.floor((unit * total) / 20)));
     if (total > 0 && size > room)
       throw new Error(
-        `it has ${sizeText(size)}, but its disk has room for ${sizeText(room)}; delete files there, or grow the disk`,
+        `it has ${sizeText(size)}, but its disk has only ${sizeText(room)} to spare; delete files there, or grow the disk`,
       );
   };
 }
