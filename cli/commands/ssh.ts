@@ -23,7 +23,7 @@ export const command: Command = new Command("ssh")
   .action(async (node: string, words: string[]) => {
     const deployed = await cluster();
     const login = sshArgs(deployed, await hostOf(deployed, node), "own");
-    // The words may be options of ssh, such as -L.
+    // The arguments may be options of ssh, such as -L.
     const { status } = spawnSync("ssh", [...login, ...words], { stdio: "inherit" });
     if (status === SSH_COULD_NOT_CONNECT) explainFailedSsh(login);
     process.exitCode = status ?? 2;

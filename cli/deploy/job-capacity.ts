@@ -7,7 +7,7 @@ import { stepEventIn } from "../../client/terraform/apply-line";
 import { deployedClusters } from "./deployed-clusters";
 import { type DeployedStack, unchangedIn } from "./service-check";
 
-/** Warns at the end of a deploy of the jobs for which the services leave no room. Only the masters know all sizes, and all projects. */
+/** Warns at the end of a deploy of jobs for which the services leave no capacity. Only the masters know all sizes, and all projects. */
 export class JobCapacity {
   /** Whether a master has warned during the deploy. That job may belong to another stack. */
   private hasHeard = false;

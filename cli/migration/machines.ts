@@ -149,7 +149,7 @@ export class Machines {
     await onAll((await this.current()).masters, (host) => runAsRoot(this.cluster, host, line));
   }
 
-  /** Records that these services are no one-time steps. */
+  /** Records that these services are no one-off tasks. */
   public async markServers({ facts }: ClusterPlan, names: readonly string[]): Promise<void> {
     const [folder, marks] = [`${shellWord(facts.root)}/tasks`, names.map((name) => `${name}.served`)];
     const line = `mkdir -p -m 700 ${folder}; cd ${folder}; touch ${marks.join(" ")}; sync --file-system .`;

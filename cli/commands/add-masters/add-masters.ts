@@ -1,5 +1,5 @@
 /**
- * The steps from one master to three. They join one at a time, because two new ones would be a majority without any data: they could outvote
+ * Goes from one master to three. They join one at a time, because two new ones would be a majority without any data: they could outvote
  * the first in ZooKeeper, and agree on a second ring of addresses in Weave, which would split the network for good.
  *
  * The second gets a copy of the first one's registry. Mesos' operational guide deletes the registry instead, but then the leader would not
@@ -37,7 +37,7 @@ const OUTAGE = [
   "A cluster cannot go back to one master.",
 ];
 
-/** @throws Error if the program's edit is refused, or a step fails; the next call continues */
+/** @throws Error if the program's edit is refused, or a phase fails; the next call continues */
 export function addMasters(options: ApplyOptions): Promise<void> {
   return inSteps("add-masters", options, async (steps) => {
     const growth = growthOf(steps.home.template, steps.path, await steps.state());

@@ -1,5 +1,5 @@
 /**
- * The steps of a change of passwords. Each run does all of them with a secret of its own, and needs only SSH. So it repairs whatever an
+ * The phases of a password change. Each run does all of them with a secret of its own, and needs only SSH. So it repairs whatever an
  * interrupted run has left, on any computer.
  */
 import { aws, placeOptions, roleNote } from "../../../client/cluster/aws-cli";
@@ -46,7 +46,7 @@ interface Prepared {
   readonly planned: PlannedStack;
 }
 
-/** @throws Error if a machine does not answer, the user does not confirm, or a step fails */
+/** @throws Error if a machine does not answer, the user does not confirm, or a phase fails */
 export async function changePasswords(options: ChangeOptions): Promise<void> {
   if (!options.keepSecret) requireUntracked(process.cwd());
   let done: Prepared | undefined;

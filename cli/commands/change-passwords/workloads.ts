@@ -40,7 +40,7 @@ export function workloadsAmong(
 const isOwn = (cause?: Cause): boolean => cause?.kind === "change of passwords";
 
 /**
- * Asks the masters.
+ * Fetches the services and jobs from the masters.
  *
  * @throws Error if a master could not start one of them again
  */

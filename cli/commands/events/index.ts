@@ -25,7 +25,7 @@ interface EventsOptions {
   readonly json?: boolean;
 }
 
-/** How long a new event is held back, in case another master knows its reason, in milliseconds. */
+/** How long a new event is buffered, in case another master knows its reason, in milliseconds. */
 const HOLD_MS = 1_000;
 
 /** Delay before reconnecting to a master, in milliseconds. */

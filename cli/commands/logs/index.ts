@@ -44,7 +44,7 @@ Lines marked "unit" show how the launcher has tried to start a replica. On a
 terminal, they appear only for services that are not healthy. Lines marked
 "failed update" come from a version that was rolled back.
 
---since, --until, --timestamps and --tail=all read the output that agents keep,
+--since, --until, --timestamps and --tail=all read the output that agents store,
 which includes replicas that have ended, and print each line with its time. They
 do not search agents that AWS scales; on those, run
 sudo journalctl --namespace=mesos-tasks.
@@ -107,7 +107,7 @@ async function logs(cluster: DeployedCluster, typed: readonly string[], options:
   if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, printing);
 }
 
-/** Prints the output that agents keep. With full names, this also works for a removed service, and while no master answers. */
+/** Prints the output that agents store. With full names, this also works for a removed service, and while no master answers. */
 async function printKept(
   cluster: DeployedCluster,
   typed: readonly string[],

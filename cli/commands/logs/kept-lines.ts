@@ -4,7 +4,7 @@ import { COMMAND, warn } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { withoutExecutor } from "./executor-lines";
 
-/** A line that an agent has kept. */
+/** A line that an agent has stored. */
 export interface KeptLine {
   /** In seconds since 1970. */
   readonly time: number;
@@ -16,7 +16,7 @@ export interface KeptLine {
 /**
  * The lines that all replicas of these services wrote between two times, also those that have ended, in the order of time.
  *
- * @throws Error if no agent has kept logs
+ * @throws Error if no agent has stored logs
  */
 export async function keptLines(
   cluster: DeployedCluster,

@@ -13,8 +13,8 @@ const STATELESS_IMAGES =
   /(^|\/)weaveworksdemos\/(carts|catalogue|front-end|orders|payment|queue-master|shipping|user)[:@]/;
 
 /**
- * Makes room for tasks with volumes while a deploy waits for them. Such a task can run only on the agent with its volumes, which may be
- * full. A replica that is restarted there frees room for the task, and then starts wherever it fits.
+ * Frees capacity for tasks with volumes while a deploy waits for them. Such a task can run only on its volumes' agent, which may be
+ * full. A replica that is restarted there frees capacity for the task, and then starts wherever it fits.
  *
  * @throws what the deploy throws
  */

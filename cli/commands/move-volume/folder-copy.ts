@@ -24,7 +24,7 @@ export class FolderCopy {
 
   /**
    * @returns a sentence with the size of the data
-   * @throws Error if the new agent has no room for it
+   * @throws Error if the new agent lacks the free space
    */
   public async check(): Promise<string> {
     this.bytes = Number(await this.run(this.source, "size"));

@@ -1,4 +1,4 @@
-/** The steps that move volumes to other agents. */
+/** Moves volumes to other agents. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { onEach } from "../../../client/cluster/ssh/run";
@@ -25,7 +25,7 @@ export interface MoveOptions extends ApplyOptions {
   readonly startEmpty?: boolean;
 }
 
-/** @throws Error if the program's edit is refused, or a step fails; the next call continues */
+/** @throws Error if the program's edit is refused, or a phase fails; the next call continues */
 export function moveVolumes(options: MoveOptions): Promise<void> {
   const work = async (steps: Steps) => {
     const pending: Steps[] = [];
@@ -75,7 +75,7 @@ async function moveAll(steps: Steps, find: () => Promise<Move[]>, options: MoveO
   return moves;
 }
 
-/** @throws Error if an old agent does not answer, unless that holds for all, and their folders may start empty */
+/** @throws Error if an old agent does not answer, unless none does, and their folders may start empty */
 async function lostFolders(
   cluster: DeployedCluster,
   moves: readonly Move[],

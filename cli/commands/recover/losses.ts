@@ -1,4 +1,4 @@
-/** Decides which hosts and volumes are lost, from the program, the state and the answers of the hosts. */
+/** Decides which hosts and volumes are lost, from the program, the state and the hosts' responses. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import type { HostAnswer } from "../../../client/cluster/machines/host-kinds";
 import { machineLogin } from "../../../client/cluster/ssh/login";

@@ -1,4 +1,4 @@
-/** The steps of a recovery. Each run finds out again what is lost, so it continues an interrupted one. */
+/** The phases of a recovery. Each run finds out again what is lost, so it continues an interrupted one. */
 import type { Command } from "commander";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
@@ -34,7 +34,7 @@ import {
 } from "./resources";
 import { describeSource, restoreVolumes, type Source, sourceOf, startRestored, withBackup } from "./sources";
 
-/** @throws Error if the recovery is refused, or a step fails */
+/** @throws Error if the recovery is refused, or a phase fails */
 export async function recover(_: unknown, command: Command): Promise<void> {
   const given = command.optsWithGlobals<RecoverOptions>();
   const project = process.cwd();

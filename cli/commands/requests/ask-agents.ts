@@ -12,8 +12,8 @@ import { agentProgramFile } from "../cp/program";
 /**
  * Sends a query to all agents. One that fails or has a gap in its log is reported, and sets the exit code to 1.
  *
- * @param first gets the first answers of all
- * @param later gets each further answer, after those
+ * @param first gets the first responses of all
+ * @param later gets each further response, after those
  * @throws Error if no agent answers, or none has a log
  */
 export async function askAgents(

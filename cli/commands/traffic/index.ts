@@ -201,7 +201,7 @@ async function change(
     const time = Math.max(Math.floor(now), (before?.time ?? 0) + 1);
     const seconds = options.for ?? (subject.kind === "block" ? BLOCK_SEC : undefined);
     const until = seconds && Math.ceil(now) + seconds;
-    // Also if it does not hold: a master that has not answered may know better.
+    // Also if it is not in force: a master that has not answered may know better.
     if (options.end) return { ...subject, time, until: before?.until ?? until, isEnded: true };
     const allowed = options.allow && [...new Set(options.allow)];
     const rule = { ...subject, allowed, time, until, person: by.person };

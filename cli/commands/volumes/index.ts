@@ -121,7 +121,7 @@ function named(
   return data.filter((one) => namesOf(one).some((name) => names.includes(name)));
 }
 
-/** The table for people, with the room that a deletion would free. */
+/** The table for people, with the space that a deletion would free. */
 export function listLines(data: readonly Judged[]): string[] {
   if (data.length === 0) return ["the agents have no data of volumes"];
   const unused = data.filter(({ isUnused }) => isUnused);

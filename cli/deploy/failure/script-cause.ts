@@ -53,7 +53,7 @@ export function scriptCause(
   if (address === undefined || !summary.endsWith(" provisioner error")) return undefined;
   const { isRemoval = false, lines = [], events = [] } = scripts.get(address) ?? {};
   const failure = events.find((one) => one.failure !== undefined)?.failure;
-  // a step may fail while it waits for another service
+  // a provisioner may fail while it waits for another service
   const role =
     (failure && "service" in failure ? roles.ofService(failure.service) : undefined) ?? roles.of(address);
   const aftermath = events.flatMap((one) => one.aftermath ?? []);

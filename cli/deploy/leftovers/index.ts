@@ -1,4 +1,4 @@
-/** Asks a cluster for the leftovers of a stack, and removes them with the requests that Terraform's steps send. */
+/** Asks a cluster for the leftovers of a stack, and removes them with the requests that the provisioners send. */
 import { asRoot } from "../../../client/cluster/as-root";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { mastersOf } from "../../../client/cluster/launcher";
@@ -62,7 +62,7 @@ export async function leftAtDestroy(
     if (output === undefined) continue;
     const cluster = await withKeyAgents(clusterOf(output, planned.folder));
     const tasks = await taskClaims(cluster).catch(({ message }: Error) => {
-      // With a state, Terraform's steps know whether the masters are gone for good.
+      // With a state, the provisioners know whether the masters are gone for good.
       if (planned.plan !== undefined || process.env.CDKTF_MESOS_FORGET_CLUSTER === "true") return undefined;
       throw new Error(
         `could not find out whether ${planned.name} still runs on ${name}: ${message}\n` +

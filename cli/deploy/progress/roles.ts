@@ -23,11 +23,11 @@ export interface Role extends Steps {
   readonly name: string;
   /** Name of the cluster, if it is known. */
   readonly cluster?: string;
-  /** Its last word, if that is not the usual one of its kind. */
+  /** The text once it is done, if that is not the usual one of its kind. */
   readonly result?: string;
 }
 
-/** The step to show while a resource is created, changed or deleted. An action without a step takes no time. */
+/** The phase to show while a resource is created, changed or deleted. An action without a phase takes no time. */
 interface Steps {
   readonly create?: string;
   readonly update?: string;
@@ -64,7 +64,7 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
   [/^AgentRemoval\["(.+)"\]$/, { delete: "cleaning the host", removes: true }],
 ];
 
-/** Resources of services and jobs, by their last step. */
+/** Resources of services and jobs, by their last provisioner. */
 const TASK_STEPS: Readonly<Partial<Record<StepName, Omit<Role, "name">>>> = {
   "install-service": { kind: "service", create: "starting" },
   "install-job": { kind: "job", create: "installing the job" },

@@ -14,14 +14,14 @@ export interface Row {
   readonly name: string;
   state: "waiting" | "active" | "done" | "failed";
   step: string;
-  /** When its first step began, and its last one ended, in seconds since the start. */
+  /** When its first phase began, and its last one ended, in seconds since the start. */
   began?: number;
   ended?: number;
 }
 
 /** A way to show progress. */
 export interface View {
-  /** Called when a machine, service, job or image begins another step, or is done. */
+  /** Called when a machine, service, job or image begins another phase, or is done. */
   changed?(row: Row): void;
   tell(message: string): void;
   /** Called a few times a second. */
@@ -37,13 +37,13 @@ interface Subject {
   readonly row: Row;
   /** Undefined for all other resources. */
   readonly role?: Role;
-  /** Its step once all is done. */
+  /** Its text once all is done. */
   result: string;
   total: number;
   left: number;
   /** When Terraform last mentioned it, which it does every 10 seconds until an action ends or fails. */
   heardAt?: number;
-  /** Steps of the actions that have begun, by the resource's address. */
+  /** Phases of the actions that have begun, by the resource's address. */
   readonly active: Map<string, string>;
 }
 
@@ -99,7 +99,7 @@ export class Tracker {
 
   private add(address: string, action: Action, role: Role | undefined): void {
     const step = role?.[action];
-    // An action without a step takes no time. The old objects of a resource count once.
+    // An action without a phase takes no time. The old objects of a resource count once.
     if ((role !== undefined && step === undefined) || this.work.has(`${action} ${address}`)) return;
     const subject = this.subjectOf(role);
     // The result of a job's run wins over that of its installation, in any order.
@@ -220,7 +220,7 @@ export function scriptEvent(text: string): StepEvent {
     : { text };
 }
 
-/** A service keeps running if only its masters or the cluster's `repair` have changed, so its step is not "starting". */
+/** A service keeps running if only its masters or the cluster's `repair` have changed, so its phase is not "starting". */
 function withLiveStep(role: Role | undefined, change: ResourceChange["change"]): Role | undefined {
   if (role?.kind !== "service" || role.create === undefined || !change.before) return role;
   const [before = {}, after = {}, unknown = {}] = [change.before, change.after, change.after_unknown].map(

@@ -10,7 +10,7 @@ import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { onHost } from "../../../client/cluster/ssh/run";
 import type { Declaration } from "../summary/declarations";
 
-/** The answer of one master. */
+/** The response of one master. */
 export interface MasterAnswer {
   readonly name: string;
   /** Why it cannot say what runs. A blank one has neither the launcher nor the settings of a node. */
@@ -23,7 +23,7 @@ export interface MasterAnswer {
   readonly pins?: readonly ListedPin[];
 }
 
-/** Asks all masters what they want and what runs, in one session each. It changes nothing there. */
+/** Fetches the desired and the observed state from all masters, in one session each. It changes nothing there. */
 export function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswer[]> {
   const names = shownNames(cluster);
   const ask = async (host: string) => ({

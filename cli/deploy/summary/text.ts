@@ -110,7 +110,7 @@ function itemRows(section: string, items: readonly Item[], withCluster: boolean)
   });
 }
 
-/** Counts the resources, and names those that go. The steps of a cluster are replaced in most deploys, and would bury the rest. */
+/** Counts the resources, and names those that go. Most deploys replace a cluster's provisioners, which would bury the rest. */
 function otherLines(others: readonly OtherResource[], outputsChange: boolean): string[] {
   const counts = Object.entries(PAST).flatMap(([action, past]) => {
     const { length } = others.filter((one) => one.action === action);
