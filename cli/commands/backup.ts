@@ -42,7 +42,7 @@ export const command: Command = new Command("backup")
   )
   .argument("[volume...]", "default: all")
   .option("--to <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
-  .option("--direct", "need no room on the agent, but pause the tasks for longer")
+  .option("--direct", "need no free space on the agent, but pause the tasks for longer")
   .addHelpText("after", HELP)
   .action(async (names: string[], options: BackupOptions) => backup(await cluster(), names, options));
 

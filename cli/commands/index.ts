@@ -53,7 +53,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["requests", "cluster", "Search or follow the log of web requests"],
     ["health", "cluster", "Request each health check from inside the cluster"],
     ["alerts", "cluster", "List the alerts, or send a test message"],
-    ["silence", "cluster", "Pause the messages about alerts"],
+    ["silence", "cluster", "Mute the messages about alerts"],
     ["console", "cluster", "Open the Mesos web UI"],
   ],
   Machines: [

@@ -21,13 +21,13 @@ export class JobCapacity {
   /** @throws Error if one of them is a scheduled backup. Masters that do not answer are no error, because the deploy has succeeded */
   public async warn(stacks: readonly DeployedStack[], signal: AbortSignal): Promise<void> {
     const lines: string[] = [];
-    const failure = ({ message }: Error) => [`the room for jobs could not be checked: ${message}`];
+    const failure = ({ message }: Error) => [`the capacity for jobs could not be checked: ${message}`];
     for (const stack of stacks) lines.push(...(await this.check(stack, signal).catch(failure)));
     if (signal.aborted) return;
     for (const line of new Set(lines)) progress(`\nwarning: ${printable(line)}`);
     if (this.stopsBackup)
       throw new Error(
-        "the changes are applied, but a scheduled backup has no room to run; make room, and deploy again",
+        "the changes are applied, but a scheduled backup has no capacity to run; free some, and deploy again",
       );
   }
 

@@ -102,7 +102,7 @@ export class Stack {
   public async install(plans: readonly ClusterPlan[], services: readonly Pair[]): Promise<void> {
     const { runner, signal } = this;
     const targets = services.map(({ now }) => now.address);
-    progress(`${runner.name}: installing the steps that have completed`);
+    progress(`${runner.name}: installing the one-off tasks that have completed`);
     await this.apply(
       runner.planVariant(withUnstarted(runner.template, services), { targets }, signal),
       plans,

@@ -162,7 +162,7 @@ it("a deploy fails for a larger backup, and a stack without jobs asks only if it
   const warning = await warnings(template);
 
   expect(warning).toMatch(/job backup has no capacity.*500 MiB.*10\.0\.1\.1 has 432 of 1200 MiB/);
-  expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no room");
+  expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no capacity");
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
   const room = new JobCapacity();
   room.hear(`null_resource.Web (local-exec): ${stepLine({ lacksRoom: true })}`);
@@ -185,5 +185,5 @@ it("a check that fails does not fail the deploy", async () => {
     throw new Error("no ssh");
   });
 
-  expect(await warnings(blog(onHost))).toContain("the room for jobs could not be checked: no ssh");
+  expect(await warnings(blog(onHost))).toContain("the capacity for jobs could not be checked: no ssh");
 });

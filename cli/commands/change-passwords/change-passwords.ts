@@ -135,7 +135,7 @@ async function reachablePart(cluster: DeployedCluster, skipped: readonly string[
 /** The secret is on disk before the state or a machine depends on it. */
 async function plan(steps: Steps, resources: PasswordResources, change: Change): Promise<PlannedStack> {
   const { record, joins, stored, routers, copies } = resources;
-  progress("step 1 of 4: planning");
+  progress("phase 1 of 4: planning");
   const checksum = change.keepsSecret ? undefined : saveNewSecret(process.cwd(), change.clusterName);
   forgetPasswordHash(process.cwd(), change.clusterName);
   const replaced = [...joins, ...stored, ...(checksum === undefined ? [] : [record])];
@@ -156,18 +156,18 @@ async function plan(steps: Steps, resources: PasswordResources, change: Change):
 async function carryOut(steps: Steps, { cluster, change, groups, planned }: Prepared): Promise<void> {
   await holdReboots(steps.cluster, progress);
   steps.signal.throwIfAborted();
-  progress("step 2 of 4: stopping the services and the masters");
+  progress("phase 2 of 4: stopping the services and the masters");
   await stopWorkloads(cluster, change);
   steps.signal.throwIfAborted();
   await stopMesos(cluster);
 
-  progress("step 3 of 4: sending the passwords");
+  progress("phase 3 of 4: sending the passwords");
   // otherwise guard-masters refuses them
   process.env.CDKTF_MESOS_NEW_PASSWORDS = "true";
   await steps.apply(planned);
   for (const group of groups) replaceAgents(group, steps.home.template);
 
-  progress("step 4 of 4: starting the services");
+  progress("phase 4 of 4: starting the services");
   await startWorkloads(cluster, change);
 }
 

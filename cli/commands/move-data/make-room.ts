@@ -36,14 +36,14 @@ async function makeRoom(cluster: DeployedCluster, done: Set<string>): Promise<vo
   const { host, agent } = volumeNamed(cluster, volume.name);
   for (const replica of replicas.filter(mayRestart)) {
     if ((await hostOf(cluster, replica.mesos[0]?.agent ?? "")) !== host) continue;
-    progress(`restarting ${replicaName(replica)}, to make room for ${waiting.service} on ${agent}`);
+    progress(`restarting ${replicaName(replica)}, to free capacity for ${waiting.service} on ${agent}`);
     done.add(replicaName(replica));
     await mastersOf(cluster).all("restart-replica", { replica: replicaName(replica) });
     return;
   }
   done.add(replicaName(waiting));
   progress(
-    `${waiting.service} has no room on ${agent}; in another terminal, restart a service there that keeps no data: ` +
+    `${waiting.service} has no capacity on ${agent}; in another terminal, restart a service there that keeps no data: ` +
       `npx ${COMMAND} restart SERVICE`,
   );
 }

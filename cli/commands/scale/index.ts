@@ -38,7 +38,7 @@ export const command: Command = new Command("scale")
   .description(
     "Change the number of replicas of services, and wait until they are healthy. The other replicas keep running. " +
       "The next deploy returns to the number in your code, and its plan shows that. " +
-      "If volumes, host ports or the room on the agents forbid a number, nothing changes.",
+      "If volumes, host ports or the agents' capacity forbid a number, nothing changes.",
   )
   .argument("<service=replicas...>", "from 0 to 1000")
   .option("-d, --detach", "do not wait")

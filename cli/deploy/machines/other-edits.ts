@@ -116,7 +116,7 @@ export function effectLines(stack: string, summary: Summary, kept: readonly stri
     warnings: [],
     notes: [],
   }).slice(1);
-  return lines.length === 0 ? [] : [`this step also changes in ${stack}:`, ...lines];
+  return lines.length === 0 ? [] : [`this phase also changes in ${stack}:`, ...lines];
 }
 
 /** Names of the live services and jobs that a plan removes, and of the services to which it gives another spec. */

@@ -120,8 +120,8 @@ function otherLines(others: readonly OtherResource[], outputsChange: boolean): s
   const steps = others.length - named.length;
   const remark =
     steps === others.length
-      ? "only internal steps"
-      : plural(steps, "is an internal step", "are internal steps");
+      ? "only internal resources"
+      : plural(steps, "is an internal resource", "are internal resources");
   const total = [counts.join(", ") + (steps > 0 ? ` (${remark})` : ""), outputsChange ? "outputs change" : ""]
     .filter(Boolean)
     .join("; ");

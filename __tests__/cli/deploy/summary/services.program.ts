@@ -110,7 +110,7 @@ test("a rename may be an outage, and a database without a volume loses its data"
     "  Services  remove    web    renamed to cache",
     "            start     cache  renamed from web, 1 replica; the old one serves meanwhile if it can",
     "  Data      may lose  web    has no volume, so its data is lost when its task stops",
-    "  Other     1 updated, 3 replaced (only internal steps)",
+    "  Other     1 updated, 3 replaced (only internal resources)",
   ]);
 });
 
