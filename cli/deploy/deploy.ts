@@ -5,6 +5,7 @@ import { loadMigration } from "../migration";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { withEnvironment } from "../../client/cluster/chosen-cluster";
 import { type Choice, readChoice } from "./chosen-services";
 import { commandLine } from "./failure";
 import { withLosses } from "./failure/lost-hosts";
@@ -45,7 +46,7 @@ export async function deploy(names: readonly string[], options: DeployOptions): 
   await withOtherProfiles(names, () => deployNamed(names, options));
   if (process.exitCode || options.forRun) return;
   const heading = "\nNothing was started, and services that run were left as they are. Next:";
-  progress([heading, ...nextCommands(names, options)].join("\n  "));
+  progress(withEnvironment([heading, ...nextCommands(names, options)].join("\n  ")));
 }
 
 /** The commands that follow `deploy --no-start`. They deploy no more than the user has named. */

@@ -3,7 +3,6 @@ import { resolve } from "node:path";
 import { program } from "commander";
 import { attempt } from "../../lib/contracts/attempt";
 import { ENVIRONMENT_VARIABLE, environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
-import { environmentOfShell } from "../stacks/environments";
 import { COMMAND } from "../terminal/print";
 import { projectEnvironments } from "../stacks/stack-files";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
@@ -98,11 +97,10 @@ export function stackOf(project: string): string {
   return locateStack(project, program.opts<Choice>());
 }
 
-/** The commands in a message would work on production, unless the shell chooses the environment. */
-function withEnvironment(message: string): string {
+/** The commands in a message would work on production. That holds also if the variable is set, as it may be for this command alone. */
+export function withEnvironment(message: string): string {
   const { chosen = PRODUCTION } = attempt(() => projectEnvironments(process.cwd())) ?? {};
-  if (chosen === PRODUCTION || environmentOfShell() !== undefined || !message.includes(`npx ${COMMAND} `))
-    return message;
+  if (chosen === PRODUCTION || !message.includes(`npx ${COMMAND} `)) return message;
   return `${message}\nTo run such a command for ${chosen}, put ${ENVIRONMENT_VARIABLE}=${chosen} before it.`;
 }
 

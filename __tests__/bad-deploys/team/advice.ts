@@ -2,7 +2,8 @@ import { outputOf, type Run } from "./history";
 import { type Move, SHELL_VARIABLE } from "./moves";
 
 /** Commands that only show something, or that the output offers for a lost server or a change of mind. */
-const OPTIONAL = /^(?:logs|events|status|ps|diff|ssh|releases|images|volumes|recover)\b|--undo|--help/;
+const OPTIONAL =
+  /^(?:logs|events|status|ps|diff|ssh|releases|images|volumes|recover)\b|--undo|--help|SERVICE/;
 
 const AGAIN = /command again|try again/;
 

@@ -120,5 +120,6 @@ export class Knowledge {
   }
 }
 
-/** Whether a deploy names no single services. */
-export const isWhole = ({ words }: Run): boolean => !words.some((word) => /web$|store$/.test(word));
+/** Whether a deploy starts all services. */
+export const isWhole = ({ words }: Run): boolean =>
+  !words.some((word) => /web$|store$|^--no-start$/.test(word));

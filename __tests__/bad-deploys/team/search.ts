@@ -260,7 +260,8 @@ export class Search {
   private conclude(run: Run, records: ReadonlySet<string>): void {
     const known = this.known[run.environment];
     const [kind] = run.words;
-    if (run.code !== 0) this.failures.push(run);
+    // A deploy that starts nothing has advice too.
+    if (run.code !== 0 || run.words.includes("--no-start")) this.failures.push(run);
     else if (run.isAlone) known.succeed(run, records);
     if (run.code === 0 && run.isAlone && kind === "deploy" && isWhole(run))
       this.failures = this.failures.filter(({ environment }) => environment !== run.environment);

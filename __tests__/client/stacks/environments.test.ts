@@ -6,6 +6,7 @@ import { guestScope, historyInScope, isInScope, scopeOn } from "../../../client/
 import { requireOwnMachines } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { hasOtherManifest } from "../../../client/stacks/current-stacks";
+import { withEnvironment } from "../../../client/cluster/chosen-cluster";
 import { inEnvironment, nameStacks } from "../../../client/stacks/environments";
 import { setOtherStacksAside } from "../../../client/stacks/known-stacks";
 import { readManifest } from "../../../client/stacks/manifest";
@@ -90,6 +91,14 @@ describe("the stacks of a project with environments", () => {
     });
 
     expect(names).toEqual([shell === "production" ? "blog" : shell]);
+  });
+
+  it("are named with the commands that a message advises, also if the variable is set", async () => {
+    jest.spyOn(process, "cwd").mockReturnValue(projectWith("blog", "staging"));
+
+    const advice = await inEnvironment("staging", async () => withEnvironment("run: npx cdktf-mesos deploy"));
+
+    expect(advice).toContain("put CDKTF_MESOS_ENVIRONMENT=staging before it");
   });
 
   it("never take staging for production, even if it is the only one", () => {
