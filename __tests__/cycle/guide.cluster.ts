@@ -226,7 +226,7 @@ describeTerraform("the guide, rehearsed", () => {
     expect(outcomesOf(report)).toEqual({ exitCode: 0, outcomes: indices.map(() => "passed") });
     expect(report.left).toEqual([]);
     // steps have no terminal, so status prints its words for scripts
-    expect(output()).toMatch(/^14 of 14 are well$/m);
+    expect(output()).toMatch(/^14 of 14 replicas are healthy$/m);
     expect(output()).toMatch(/^\d+ requests in \d+ s, 0 failed$/m);
     expect(output()).toMatch(/^8 of 8 services are healthy$/m);
     expect(SHOWN).toHaveLength(3);

@@ -55,7 +55,7 @@ describeTerraform("a laptop that is lost with the state of a cluster on AWS", ()
     const fetch = await loseLaptop();
 
     expect(await run("! npx cdktf-mesos status")).toContain("CDKTF_MESOS_MASTER=ADDRESS");
-    expect(await run(fetch)).toMatch(/fetched the state[^]*1 of 1 are well/);
+    expect(await run(fetch)).toMatch(/fetched the state[^]*1 of 1 replica is healthy/);
     expect(await run("npx cdktf-mesos diff")).toContain("no changes");
   });
 

@@ -74,11 +74,11 @@ describe("the command sock-shop status", () => {
     expect(sockShop(folder, "status")).toEqual({
       status: 0,
       stdout: [
-        "copy      state    health  agent     address    restarts  image",
-        "carts-2   running  -       10.0.0.4  10.32.0.1  0         carts:0.4.8",
-        "carts-10  running  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
+        "replica   state    health   agent     address    restarts  image",
+        "carts-2   running  -        10.0.0.4  10.32.0.1  0         carts:0.4.8",
+        "carts-10  running  healthy  10.0.0.4  10.32.0.1  0         carts:0.4.8",
         "",
-        "2 of 2 are well",
+        "2 of 2 replicas are healthy",
         "",
       ].join("\n"),
       stderr: "",
@@ -132,20 +132,20 @@ ${answerOf(folder)}`,
 
   it.each([
     [
-      "is sick",
+      "is unhealthy",
       [{ ...unwell, healthy: false }],
-      "carts-1  running  sick    10.0.0.4  10.32.0.1  0         carts:0.4.8",
+      "carts-1  running  unhealthy  10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
-    ["has not started", [], "carts-1  not (failed)  -       -      -        0         carts:0.4.8"],
+    ["has not started", [], "carts-1  not running  -       -      -        0         carts:0.4.8"],
     [
       "is pulled",
       [{ ...unwell, state: "TASK_STAGING" }],
-      "carts-1  staging  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
+      "carts-1  staging  healthy  10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
     [
       "runs by another definition than the declared one",
       [{ ...unwell, declared: false, image: "weaveworksdemos/carts:0.4.7" }],
-      "carts-1  other (running)  well    10.0.0.4  10.32.0.1  0         carts:0.4.7",
+      "carts-1  other (running)  healthy  10.0.0.4  10.32.0.1  0         carts:0.4.7",
     ],
     [
       "is on an agent that does not answer",
@@ -155,16 +155,16 @@ ${answerOf(folder)}`,
     [
       "runs twice",
       [running, running],
-      "carts-1  running  well    10.0.0.4  10.32.0.1  0         carts:0.4.8",
+      "carts-1  running  healthy  10.0.0.4  10.32.0.1  0         carts:0.4.8",
     ],
   ])("exits with 1 when one %s", (_what, mesos, line) => {
     const { status, stdout } = sockShop(project(OUTPUTS, [copy("carts-1", mesos, "TASK_FAILED")]), "status");
 
     expect(status).toBe(1);
-    expect(stdout.split("\n")).toEqual(expect.arrayContaining([line, "0 of 1 are well"]));
+    expect(stdout.split("\n")).toEqual(expect.arrayContaining([line, "0 of 1 replica is healthy"]));
   });
 
-  it("ends with the number of healthy replicas, which scripts read, also after remarks", () => {
+  it("ends with the number of healthy replicas, also after remarks", () => {
     const { cluster, ...others } = OUTPUTS;
     const outputs = { ...others, cluster: { value: { ...cluster.value, outdated: ["shop-agent-1"] } } };
     const folder = project(outputs, [
@@ -178,15 +178,15 @@ ${answerOf(folder)}`,
     const { status, stdout } = sockShop(folder, "status");
 
     expect(status).toBe(1);
-    expect(stdout).toMatch(/^user-1 +not \(lost\) /m);
+    expect(stdout).toMatch(/^user-1 +not running /m);
     expect(stdout.split("\n").slice(5)).toEqual([
       "",
-      "payment-1: to see why, run: npx sock-shop logs SERVICE",
-      "user-1, user-db-1: its agent was lost",
+      "payment-1 (never started): to see why, run: npx sock-shop logs SERVICE",
+      "user-1 (last state: lost), user-db-1 (last state: lost): its agent was lost",
       "10.0.0.4 does not answer; if it stays away, its tasks start elsewhere in about a minute",
       "shop-agent-1 is out of date; for the reasons, run: npx sock-shop renew --dry-run",
       "",
-      "0 of 4 are well",
+      "0 of 4 replicas are healthy",
       "",
     ]);
   });
@@ -205,14 +205,14 @@ ${answerOf(folder)}`,
     const { stdout } = sockShop(folder, "status");
 
     expect(stdout.split("\n")).toEqual([
-      "copy            state    health  agent        address       restarts  image",
-      "carts-1         stopped  -       -            -             0         carts@0a1b2c3d4e5f",
-      "cartsy-1        running  well    10.0.0.4     10.32.0.1     0         carts:1",
-      "catalogue-db-1  running  well    10.0.160.10  10.32.100.13  0         mysql:5.7.44-oraclelinux",
-      "plain-1         running  well    10.0.0.4     10.32.0.1     0         -",
-      "session-db-1    running  well    10.0.0.4     10.32.0.1     0         redis:6.0",
+      "replica         state    health   agent        address       restarts  image",
+      "carts-1         stopped  -        -            -             0         carts@0a1b2c3d4e5f",
+      "cartsy-1        running  healthy  10.0.0.4     10.32.0.1     0         carts:1",
+      "catalogue-db-1  running  healthy  10.0.160.10  10.32.100.13  0         mysql:5.7.44-oraclelinux",
+      "plain-1         running  healthy  10.0.0.4     10.32.0.1     0         -",
+      "session-db-1    running  healthy  10.0.0.4     10.32.0.1     0         redis:6.0",
       "",
-      "4 of 5 are well",
+      "4 of 5 replicas are healthy",
       "",
     ]);
   });
@@ -240,9 +240,9 @@ ${answerOf(folder)}`,
     const told = (line: string) => eventually(() => stdout.includes(line), 30_000);
 
     try {
-      expect(await told("0 of 1 are well")).toBe(true);
+      expect(await told("0 of 1 replica is healthy")).toBe(true);
       writeFileSync(join(folder, "copies"), JSON.stringify([copy("carts-1", [running])]));
-      expect(await told("1 of 1 are well")).toBe(true);
+      expect(await told("1 of 1 replica is healthy")).toBe(true);
       rmSync(join(folder, "copies"));
       expect(await eventually(() => stderr.includes("sock-shop: no master could be queried"), 30_000)).toBe(
         true,
@@ -251,7 +251,7 @@ ${answerOf(folder)}`,
         join(folder, "copies"),
         JSON.stringify([copy("carts-1", [running]), copy("user-1", [running])]),
       );
-      expect(await told("2 of 2 are well")).toBe(true);
+      expect(await told("2 of 2 replicas are healthy")).toBe(true);
     } finally {
       child.kill();
     }
@@ -514,7 +514,7 @@ describe("the command sock-shop", () => {
   });
 
   it("logs reports a master that was not reached", () => {
-    const folder = project(OUTPUTS, [copy("carts-1", [running])]);
+    const folder = project(OUTPUTS, [copy("carts-1", [unwell])]);
 
     const { status, stderr } = sockShop(folder, "logs", "carts", "--tail", "7");
 

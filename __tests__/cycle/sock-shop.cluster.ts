@@ -88,7 +88,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     const { code, all } = await sockShop("status");
 
     expect(code).toBe(0);
-    expect(all).toMatch(/\n14 of 14 are well\n$/);
+    expect(all).toMatch(/\n14 of 14 replicas are healthy\n$/);
     const shown = async (columns: number) => {
       const command = [
         "sh",
@@ -141,13 +141,12 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all).toBe("frameworks\nprovisioner\n");
   });
 
-  it("logs prints the output of tasks and units", async () => {
+  it("logs prints the output of a healthy service, without the records of its starts", async () => {
     const { code, all } = await sockShop("logs", "carts", "--tail", "3");
 
     expect(code).toBe(0);
-    expect(all).toMatch(/^carts-1 unit {3}\| .*healthy\?: 1$/m);
     expect(all).toMatch(/^carts-1 stdout \| Started with -Xms64m/m);
-    expect(all.match(/^carts-1 unit /gm)).toHaveLength(3);
+    expect(all).not.toContain("carts-1 unit ");
   });
 
   it("restart restarts only the named service, and logs -f follows its new output until Ctrl-C", async () => {
@@ -186,7 +185,9 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(code).toBe(0);
     expect(frameworks()["payment-1"]).toBeDefined();
     expect(await statesOf("payment")).toEqual(Array(3).fill("active"));
-    await watching.soon(() => /^14 of 14 are well\n$/m.test(watching.said.all.split("\n\n").at(-1) ?? ""));
+    await watching.soon(() =>
+      /^14 of 14 replicas are healthy\n$/m.test(watching.said.all.split("\n\n").at(-1) ?? ""),
+    );
     await watching.interrupt();
     expect(all).toContain("payment is healthy\n");
   });

@@ -88,7 +88,7 @@ describeTerraform("a preview whose state is lost", () => {
     expect(output).toContain("has lost the data of pr-6-web-data");
     const [command] = /npx .* --start-empty .*/.exec(output) ?? [];
     expect(await run(`${command} --auto-approve`)).toContain("pr-6 is recovered");
-    expect(await run("npx cdktf-mesos status --stack pr-6")).toContain("1 of 1 are well");
+    expect(await run("npx cdktf-mesos status --stack pr-6")).toContain("1 of 1 replica is healthy");
     expect(await run("npx cdktf-mesos diff pr-6")).toContain("no changes");
   });
 });

@@ -5,7 +5,7 @@ import { askReplicas, replicaName } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
 import { print } from "../../client/terminal/print";
-import { newestDefinitions, replicaTable, TERMINAL_WORDS } from "./status/status-table";
+import { newestDefinitions, replicaTable } from "./status/status-table";
 
 interface PsOptions {
   readonly services?: boolean;
@@ -39,5 +39,5 @@ async function psLines(typed: readonly string[], options: PsOptions): Promise<st
   if (options.services) return [...services];
   if (options.quiet) return replicas.map(replicaName);
   if (options.json || options.format === "json") return [JSON.stringify(replicas)];
-  return replicaTable(TERMINAL_WORDS, withAgentNames(deployed, replicas), undefined, { withCommits: true });
+  return replicaTable(withAgentNames(deployed, replicas), undefined, { withCommits: true });
 }

@@ -2,7 +2,7 @@ import { eventLine } from "../../../cli/commands/events/cluster-event";
 import { MergedEvents } from "../../../cli/commands/events/merged-events";
 import { command } from "../../../cli/commands/releases";
 import { commitLines } from "../../../cli/commands/status/commits";
-import { replicaTable, TERMINAL_WORDS } from "../../../cli/commands/status/status-table";
+import { replicaTable } from "../../../cli/commands/status/status-table";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../client/cluster/launcher/session";
@@ -141,7 +141,7 @@ describe("the commits of replicas", () => {
 
   it("are the last column of ps, if there are any", () => {
     const lastCells = (...all: ReplicaStatus[]) =>
-      replicaTable(TERMINAL_WORDS, all, 80, { withCommits: true }).map((line) => line.split(" ").at(-1));
+      replicaTable(all, 80, { withCommits: true }).map((line) => line.split(" ").at(-1));
 
     expect(lastCells(replica("web", 2), replica("db"))).toEqual(["commit", "2222222", "-"]);
     expect(lastCells(replica("db"))).toEqual(["image", "app:1"]);

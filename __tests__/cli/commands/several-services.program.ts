@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { FORMAT } from "../../../lib/contracts/format";
 import { servesApi } from "../../support/fake-launcher";
 import { BEGINS } from "../../support/login-shells";
-import { onTerminal } from "../../support/on-terminal";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 const PROGRAM = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
@@ -25,7 +24,10 @@ const CLUSTER = {
 const VOLUMES = { "blog-data": { id: "1", agent: "agent-1", host: "192.0.2.7" } };
 
 const REPLICAS = [
-  { name: "web", mesos: [{ framework: "F", state: "TASK_RUNNING", agent: "10.0.1.5", healthy: true }] },
+  {
+    name: "web",
+    mesos: [{ framework: "F", state: "TASK_RUNNING", agent: "10.0.1.5", healthy: true, well: true }],
+  },
   { name: "db" },
   { name: "cache", restarts_with: ["blog-db"] },
   { name: "mail", unit: "inactive" },
@@ -127,15 +129,18 @@ describe("logs", () => {
     ]);
   });
 
-  it("says on a terminal that it shows only 10 lines, unless you choose a number", () => {
-    const logs = (...args: string[]) =>
-      start(...onTerminal(process.execPath, PROGRAM, "logs", ...args)).stdout;
-
-    expect(logs("web")).toContain("showing the last 10 lines of each log, stdout before stderr");
-    expect(logs("web", "--tail", "5")).not.toContain("showing");
+  it("says that it shows only 10 lines if more may exist, unless you choose a number", () => {
+    expect(run("logs", "db").stderr).toContain("showing the last 10 lines of each log, stdout before stderr");
+    expect(run("logs", "-f", "web").stderr).toContain("showing");
+    expect(run("logs", "web").stderr).not.toContain("showing");
+    expect(run("logs", "db", "--tail", "10").stderr).not.toContain("showing");
   });
 
-  it("prints only the text with --no-log-prefix, and reports a limit that was reached also in a pipe", () => {
+  it("asks how the launcher has started only the services that are not healthy", () => {
+    expect(run("logs", "web", "db").asked("start-log")).toEqual(["blog-db 10"]);
+  });
+
+  it("prints only the text with --no-log-prefix, and reports a limit that was reached", () => {
     const { stdout, stderr, asked } = run("logs", "--no-log-prefix", "db");
 
     expect([stdout.slice(0, 12), asked("start-log")]).toEqual(["1 | x\n2 | x\n", []]);

@@ -15,7 +15,7 @@ export async function checkProcesses(stack: ContainerStack): Promise<void> {
   const script = `echo "$(stat -c %U ${MAIN}) $(readlink ${MAIN}/cwd) $IMAGE_VARIABLE"; cat ${CHECK_FILE}`;
   requireText("nginx and its check", await stack.exec("web", script), "nginx / set\nnginx / set");
   requireText("Redis and its check", await stack.exec("db", script), "redis /task set\nredis /task set");
-  requireText("`status`", await stack.sockShop("status"), /^7 of 7 are well$/m);
+  requireText("`status`", await stack.sockShop("status"), /^7 of 7 replicas are healthy$/m);
 }
 
 /** The process of nginx has the declared limits, and Mesos has its memory limit beside the reservation. */

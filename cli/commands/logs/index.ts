@@ -33,16 +33,16 @@ interface LogsOptions {
 }
 
 interface Printing extends LogsOptions {
-  /** Reports the default limit once: on a terminal, or if lines may be missing. */
+  /** Reports the default limit once, if lines may be missing. */
   readonly mentionLimit: (isCut: boolean) => void;
 }
 
 const DEFAULT_LINES = 10;
 
 const HELP = `
-Lines marked "unit" show how the launcher has tried to start a replica. On a
-terminal, they appear only for services that are not healthy. Lines marked
-"failed update" come from a version that was rolled back.
+Lines marked "unit" show how the launcher has tried to start a replica. They
+appear only for services that are not healthy. Lines marked "failed update" come
+from a version that was rolled back.
 
 --since, --until, --timestamps and --tail=all read the output that agents store,
 which includes replicas that have ended, and print each line with its time. They
@@ -95,7 +95,7 @@ async function logs(cluster: DeployedCluster, typed: readonly string[], options:
   // Docker prints all lines by default, so people may not expect a limit.
   let mayNeedNote = options.tail === undefined && !hasPeriod;
   const mentionLimit = (isCut: boolean): void => {
-    if (!mayNeedNote || !(isCut || process.stderr.isTTY)) return;
+    if (!mayNeedNote || !isCut) return;
     mayNeedNote = false;
     const order = readsKept ? "" : ", stdout before stderr";
     warn(
@@ -162,16 +162,17 @@ async function printLast(
     );
   if (follow && names.length > 1 && services.length < names.length)
     throw new Error("--follow takes either services or one job");
-  mentionLimit(false);
+  // A stream has no end at which its lines could be counted.
+  mentionLimit(follow === true);
   for (const job of names.filter((name) => jobs.includes(name))) {
     const params = { job, lines, runs: runs ?? 1, follow };
     await printLog((to) => mastersOf(cluster).only([master]).any("job-log", params, to), options);
   }
   if (services.length === 0) return;
-  // The records of a healthy service only distract a reader, but scripts may rely on them.
-  const explained = process.stdout.isTTY
-    ? services.filter((name) => replicas.some((one) => one.service === name && !isHealthy(one)))
-    : services;
+  // The records of a healthy service only distract a reader.
+  const explained = services.filter((name) =>
+    replicas.some((one) => one.service === name && !isHealthy(one)),
+  );
   const records = logPrefix && explained.length > 0 ? printRecords(cluster, explained, lines) : undefined;
   // Without --follow, nothing is printed before the whole answer has come, so both requests can share a round trip.
   if (follow) await records;

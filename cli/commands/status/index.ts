@@ -7,7 +7,7 @@ import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/clu
 import { askAny } from "../../../client/cluster/launcher";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
-import { namesByAddress, shownNames, withAgentNames } from "../../../client/cluster/nodes";
+import { shownNames, withAgentNames } from "../../../client/cluster/nodes";
 import {
   askAllReplicas,
   askReplicas,
@@ -35,11 +35,10 @@ import {
   volumeTable,
 } from "../../../client/cluster/volumes/volume-states";
 import { clusterHelp } from "../../command-line/help";
-import { nameList } from "../../deploy/summary/name-list";
 import { migrationAdvice, refuseWhileHalted } from "../../migration";
-import { COMMAND, printReport, progress, type Report, warn } from "../../../client/terminal/print";
+import { COMMAND, printReport, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
-import { FAULT_WORDS, protectionRemarks, SCRIPT_WORDS, statusLines, TERMINAL_WORDS } from "./status-table";
+import { protectionRemarks, statusLines } from "./status-table";
 import { askUsage, usageLines } from "./usage";
 
 interface StatusOptions {
@@ -54,8 +53,6 @@ interface StatusOptions {
 /** Interval between updates with `--watch`, in milliseconds. */
 const WATCH_MS = 2_000;
 
-const WORDS = process.stdout.isTTY ? TERMINAL_WORDS : SCRIPT_WORDS;
-
 const JSON_HELP = `
 A replica is "other (running)" if it runs another version than the last deploy,
 and "unreachable" if its agent does not answer. A volume's "used" measures its
@@ -64,10 +61,6 @@ are checked are the masters, the first 20 agents, and all agents with volumes.
 
 If any service is protected, a line below the tables names those that are not.
 Each refused connection gets a line with its fix, within about a minute.
-
-In a pipe or a file, the table has the words that scripts rely on: copy, well,
-sick, starts and not (STATE). Its last line is then like "2 of 3 are well",
-and it shows agents by their addresses instead of their names.
 
 --json prints an array with these fields for each replica:
   task, service, application, image, restarts
@@ -138,19 +131,12 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
     });
   await refuseWhileHalted(cluster);
   if (cluster.migration) warn(migrationAdvice(cluster));
-  if (WORDS === SCRIPT_WORDS && process.stderr.isTTY && !json && !jobs) progress(addressLegend(cluster));
   await show();
   while (watch === true) {
     await sleep(WATCH_MS);
     // a master that boots or is replaced will answer again
     await show().catch(({ message }: Error) => warn(message));
   }
-}
-
-/** The table in a pipe must keep its addresses. This line reaches only a person who has typed that pipe. */
-function addressLegend(cluster: DeployedCluster): string {
-  const names = [...namesByAddress(cluster)].map(([address, name]) => `${address} is ${name}`);
-  return `in a pipe, status shows addresses, and ps shows names: ${nameList(names)}`;
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
@@ -186,15 +172,16 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   return {
     lines: json
       ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports, rules)))]
-      : statusLines(
-          WORDS === TERMINAL_WORDS && faults.length > 0 ? FAULT_WORDS : WORDS,
-          WORDS === SCRIPT_WORDS ? replicas : withAgentNames(cluster, replicas),
+      : statusLines(withAgentNames(cluster, replicas), {
           remarks,
-          volumeTable(WORDS === SCRIPT_WORDS ? volumes : onNamedAgents(cluster, volumes)),
-          routeTable(routes),
-          portTable(ports),
-          jobTable(jobs),
-        ),
+          tables: [
+            volumeTable(onNamedAgents(cluster, volumes)),
+            routeTable(routes),
+            portTable(ports),
+            jobTable(jobs),
+          ],
+          hasStorageFault: faults.length > 0,
+        }),
     ok: isAllHealthy && faults.length === 0,
   };
 }
@@ -223,7 +210,7 @@ async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Rep
   const replicas = await askReplicas(cluster);
   const usages = await askUsage(cluster, replicas);
   return {
-    lines: json ? [JSON.stringify(usages)] : usageLines(WORDS, usages),
+    lines: json ? [JSON.stringify(usages)] : usageLines(usages),
     ok: replicas.every(isHealthy),
   };
 }

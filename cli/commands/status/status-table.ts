@@ -13,71 +13,34 @@ import { plural } from "../../../lib/contracts/plural";
 import { commitWord } from "../../../lib/contracts/release-format";
 import { commitLines } from "./commits";
 
-/** The words of `status` that depend on who reads its output. */
-export interface StatusWords {
-  /** Heading of the first column. */
-  readonly replica: string;
-  readonly healthy: string;
-  readonly unhealthy: string;
-  /** The health of a replica whose first check has not succeeded yet. */
-  readonly starting: string;
-  /** The state of a replica that runs nowhere. `lastState` is empty if it has never run. */
-  readonly notRunning: (lastState: string) => string;
-  /** How the remark below the table names such a replica. */
-  readonly inRemark: (name: string, lastState: string) => string;
-  readonly lastLine: (healthy: number, all: number) => string;
-}
-
-/** For people. The last state is in the remark, because the table would get wider than 80 columns. */
-export const TERMINAL_WORDS: StatusWords = {
-  replica: "replica",
-  healthy: "healthy",
-  unhealthy: "unhealthy",
-  starting: "starting",
-  notRunning: () => "not running",
-  inRemark: (name, lastState) => `${name} (${lastState ? `last state: ${lastState}` : "never started"})`,
-  lastLine: (healthy, all) => `${healthy} of ${plural(all, "replica is", "replicas are")} healthy`,
-};
-
-/** For people, if a volume or a disk has a fault. Health checks may miss that, and the last line must not read as a success. */
-export const FAULT_WORDS: StatusWords = {
-  ...TERMINAL_WORDS,
-  lastLine: (healthy, all) =>
-    `${TERMINAL_WORDS.lastLine(healthy, all)}; a volume or a disk has a fault, see above`,
-};
-
-/** For a pipe or a file. Scripts of users read these words, so they must never change. */
-export const SCRIPT_WORDS: StatusWords = {
-  replica: "copy",
-  healthy: "well",
-  unhealthy: "sick",
-  starting: "starts",
-  notRunning: (lastState) => `not (${lastState || "never"})`,
-  inRemark: (name) => name,
-  lastLine: (healthy, all) => `${healthy} of ${all} are well`,
-};
-
 /** An image is shortened to fit the terminal, but not below this many columns. */
 const LEAST_IMAGE_WIDTH = 15;
 
+/** The parts of `status` that are not about replicas. */
+interface OtherFindings {
+  readonly remarks?: readonly string[];
+  /** The lines of each further table. */
+  readonly tables?: readonly (readonly string[])[];
+  /** Health checks may miss a fault of a volume or a disk, and the last line must not read as a success then. */
+  readonly hasStorageFault?: boolean;
+}
+
 /**
- * The table of all replicas, with remarks below it. Scripts read the last line, which is the number of healthy replicas.
+ * The table of all replicas, with remarks below it. The last line has the number of healthy replicas.
  *
  * @param definitions as a master reports them: during an update, a replica has several, and the newest counts
- * @param others more remarks
- * @param tables the lines of more tables
  */
 export function statusLines(
-  words: StatusWords,
   definitions: readonly ReplicaStatus[],
-  others: readonly string[] = [],
-  ...tables: (readonly string[])[]
+  { remarks: others = [], tables = [], hasStorageFault = false }: OtherFindings = {},
 ): string[] {
   const replicas = newestDefinitions(definitions);
-  const lastLine = words.lastLine(replicas.filter(isHealthy).length, replicas.length);
+  const lastLine =
+    `${replicas.filter(isHealthy).length} of ${plural(replicas.length, "replica is", "replicas are")} healthy` +
+    (hasStorageFault ? "; a volume or a disk has a fault, see above" : "");
   const remarks = [
     ...commitLines(replicas),
-    ...absenceLines(words, replicas),
+    ...absenceLines(replicas),
     ...new Set(
       replicas.flatMap(({ service, stopped_for: cause }) => (cause ? stoppedRemark(service, cause) : [])),
     ),
@@ -87,7 +50,7 @@ export function statusLines(
     ...unreachableLines(replicas),
     ...others,
   ];
-  const parts = [replicaTable(words, replicas), ...tables, remarks].filter((lines) => lines.length > 0);
+  const parts = [replicaTable(replicas), ...tables, remarks].filter((lines) => lines.length > 0);
   return [...parts.flatMap((lines) => [...lines, ""]), lastLine];
 }
 
@@ -101,14 +64,13 @@ export function newestDefinitions(definitions: readonly ReplicaStatus[]): Replic
 
 /** A row for each task of these replicas, and for each replica without one. `withCommits` adds a last column, if any has a commit. */
 export function replicaTable(
-  words: StatusWords,
   replicas: readonly ReplicaStatus[],
   columns: number = process.stdout.columns || Infinity,
   { withCommits = false } = {},
 ): string[] {
-  const head = [words.replica, "state", "health", "agent", "address", "restarts"];
+  const head = ["replica", "state", "health", "agent", "address", "restarts"];
   const rows = replicas.flatMap((replica) =>
-    rowsOf(words, replica).map((cells, index) => ({
+    rowsOf(replica).map((cells, index) => ({
       cells,
       image: replica.mesos[index]?.image ?? replica.image,
       commit: replica.mesos[index]?.declared === false ? undefined : replica.release?.commit,
@@ -129,13 +91,15 @@ export function replicaTable(
   return textTable([...head, "image", ...last("commit")], whole);
 }
 
-/** Why replicas run nowhere: a line for each reason. */
-function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): string[] {
+/** Why replicas run nowhere: a line for each reason. The last state is here, because the table would get wider than 80 columns. */
+function absenceLines(replicas: readonly ReplicaStatus[]): string[] {
   const names = new Map<string, string[]>();
   for (const replica of replicas) {
     if (replica.mesos.length > 0 || isStopped(replica) || hasCompleted(replica)) continue;
     const why = replica.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
-    names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
+    const lastState = plain(replica.last_state ?? replica.state);
+    const name = `${replicaName(replica)} (${lastState ? `last state: ${lastState}` : "never started"})`;
+    names.set(why, [...(names.get(why) ?? []), name]);
   }
   return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);
 }
@@ -176,33 +140,29 @@ function unreachableLines(replicas: readonly ReplicaStatus[]): string[] {
     );
 }
 
-function rowsOf(words: StatusWords, replica: ReplicaStatus): string[][] {
+function rowsOf(replica: ReplicaStatus): string[][] {
   const { restarts, mesos } = replica;
   const name = replicaName(replica);
   if (mesos.length === 0) {
     const stopped = replica.scale?.replicas === 0 ? "scaled to 0" : "stopped";
-    const what = isStopped(replica) ? stopped : words.notRunning(lastStateOf(replica));
+    const what = isStopped(replica) ? stopped : "not running";
     return [[name, hasCompleted(replica) ? "completed" : what, "-", "-", "-", String(restarts)]];
   }
   return mesos.map((one) => [
     name,
     stateOf(one),
-    healthOf(words, one),
+    healthOf(one),
     one.agent,
     one.address ?? "-",
     String(restarts),
   ]);
 }
 
-function lastStateOf({ state, last_state: lastState }: ReplicaStatus): string {
-  return plain(lastState ?? state);
-}
-
-function healthOf(words: StatusWords, task: TaskStatus): string {
+function healthOf(task: TaskStatus): string {
   const { healthy, declared, reachable, state, well } = task;
   if (reachable === false) return "-";
-  if (typeof healthy === "boolean") return healthy ? words.healthy : words.unhealthy;
-  return state === "TASK_RUNNING" && declared === true && well === false ? words.starting : "-";
+  if (typeof healthy === "boolean") return healthy ? "healthy" : "unhealthy";
+  return state === "TASK_RUNNING" && declared === true && well === false ? "starting" : "-";
 }
 
 function stateOf({ declared, reachable, state }: TaskStatus): string {

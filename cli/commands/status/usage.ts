@@ -5,7 +5,6 @@ import { namesByAddress } from "../../../client/cluster/nodes";
 import { replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { progress } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
-import type { StatusWords } from "./status-table";
 
 const MIB = 2 ** 20;
 
@@ -40,7 +39,7 @@ export function usageOf(replicas: readonly ReplicaStatus[], measured: readonly T
 }
 
 /** The table of usage, and remarks on replicas that need other limits. The rules are the same as on the monitoring page. */
-export function usageLines(words: StatusWords, usages: readonly ReplicaUsage[]): string[] {
+export function usageLines(usages: readonly ReplicaUsage[]): string[] {
   const beside = (
     used: number | null | undefined,
     reserved: number | undefined,
@@ -60,7 +59,7 @@ export function usageLines(words: StatusWords, usages: readonly ReplicaUsage[]):
     return names.length === 0 ? [] : [`${names.join(", ")}: ${remark}`];
   });
   return [
-    ...textTable([words.replica, "CPUs", "MiB of memory", "restarts"], rows),
+    ...textTable(["replica", "CPUs", "MiB of memory", "restarts"], rows),
     ...(remarks.length > 0 ? ["", ...remarks] : []),
   ];
 }

@@ -126,10 +126,7 @@ export class Results {
         ...(maintenance ? [maintenance] : []),
       ];
     });
-    const notice = setTimeout(
-      () => process.stderr.isTTY && progress("checking the URLs from this computer"),
-      1000,
-    );
+    const notice = setTimeout(() => progress("checking the URLs from this computer"), 1000);
     const lines = await Promise.all(checks).catch((error: Error) => [
       [`the URLs could not be checked: ${error.message}`],
     ]);

@@ -1,5 +1,5 @@
 import { type ReplicaStatus, isHealthy } from "../../../../client/cluster/replicas";
-import { replicaTable, statusLines, TERMINAL_WORDS } from "../../../../cli/commands/status/status-table";
+import { replicaTable, statusLines } from "../../../../cli/commands/status/status-table";
 
 type Task = ReplicaStatus["mesos"][number];
 
@@ -30,9 +30,7 @@ describe("a replica is healthy", () => {
 it("shows a replica once, with its newest definition, and that it has not been healthy yet", () => {
   const starting = replica({ ...RUNNING, healthy: null, well: false });
 
-  expect(
-    statusLines(TERMINAL_WORDS, [starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }]),
-  ).toEqual([
+  expect(statusLines([starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }])).toEqual([
     "replica  state    health    agent     address  restarts  image",
     "web-1    running  starting  10.0.1.5  -        0         web:1",
     "",
@@ -44,7 +42,7 @@ it("names the services that were rolled back, once for each cause", () => {
   const web = { ...replica(RUNNING), rolled_back: "db has failed" };
   const others = [{ task: "web-2-20260101000000" }, { task: "db-1-20260101000000", service: "db" }];
 
-  const lines = statusLines(TERMINAL_WORDS, [web, ...others.map((one) => ({ ...web, ...one }))]);
+  const lines = statusLines([web, ...others.map((one) => ({ ...web, ...one }))]);
 
   expect(lines.filter((line) => line.includes("db has failed"))).toEqual([
     expect.stringMatching(/^db, web: /),
@@ -53,7 +51,7 @@ it("names the services that were rolled back, once for each cause", () => {
 
 it("shortens an image in its middle, to fit the terminal", () => {
   const long = { ...replica(RUNNING), image: "registry.example.com/a-very-long-name-of-an-image:1.2.3" };
-  const [, row] = replicaTable(TERMINAL_WORDS, [long], 80);
+  const [, row] = replicaTable([long], 80);
 
   expect(row).toHaveLength(80);
   expect(row).toMatch(/ a-very.*….*:1\.2\.3$/);

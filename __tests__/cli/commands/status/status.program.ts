@@ -54,43 +54,31 @@ function run(program: string, args: string[]): { status: number | null; lines: s
 }
 
 describe("status", () => {
-  it("uses the usual words on a terminal", () => {
-    expect(run(...onTerminal(process.execPath, ...STATUS))).toEqual({
-      status: 1,
-      lines: [
-        "replica  state        health     agent     address  restarts  image",
-        "web-1    running      healthy    10.0.1.5  -        0         web:1",
-        "web-2    running      unhealthy  10.0.1.5  -        0         web:1",
-        "web-3    running      starting   10.0.1.5  -        0         web:1",
-        "web-4    not running  -          -         -        0         web:1",
-        "web-5    not running  -          -         -        0         web:1",
-        "",
-        "web-4 (last state: failed): it keeps crashing",
-        "web-5 (never started): no room",
-        "",
-        "1 of 5 replicas are healthy",
-      ],
-    });
-  }, 60_000);
-
-  it("keeps the words that scripts read in a pipe", () => {
-    expect(run(process.execPath, STATUS)).toEqual({
-      status: 1,
-      lines: [
-        "copy   state         health  agent     address  restarts  image",
-        "web-1  running       well    10.0.1.5  -        0         web:1",
-        "web-2  running       sick    10.0.1.5  -        0         web:1",
-        "web-3  running       starts  10.0.1.5  -        0         web:1",
-        "web-4  not (failed)  -       -         -        0         web:1",
-        "web-5  not (never)   -       -         -        0         web:1",
-        "",
-        "web-4: it keeps crashing",
-        "web-5: no room",
-        "",
-        "1 of 5 are well",
-      ],
-    });
-  }, 60_000);
+  it.each<[string, [string, string[]]]>([
+    ["on a terminal", onTerminal(process.execPath, ...STATUS)],
+    ["in a pipe", [process.execPath, STATUS]],
+  ])(
+    "prints the same words %s",
+    (_where, command) => {
+      expect(run(...command)).toEqual({
+        status: 1,
+        lines: [
+          "replica  state        health     agent     address  restarts  image",
+          "web-1    running      healthy    10.0.1.5  -        0         web:1",
+          "web-2    running      unhealthy  10.0.1.5  -        0         web:1",
+          "web-3    running      starting   10.0.1.5  -        0         web:1",
+          "web-4    not running  -          -         -        0         web:1",
+          "web-5    not running  -          -         -        0         web:1",
+          "",
+          "web-4 (last state: failed): it keeps crashing",
+          "web-5 (never started): no room",
+          "",
+          "1 of 5 replicas are healthy",
+        ],
+      });
+    },
+    60_000,
+  );
 
   it("prints the master's JSON unchanged, also on a terminal", () => {
     const { lines } = run(...onTerminal(process.execPath, ...STATUS, "--json"));
@@ -108,13 +96,12 @@ describe("status of a healthy service", () => {
     writeFileSync(join(directory, "ssh"), `#!/bin/bash\n${BEGINS}; ${ssh}\n`);
   }
 
-  it("names lost data in the last line on a terminal, and keeps that line in a pipe", () => {
+  it("names lost data in the last line", () => {
     answerForVolumes("rows no-data 0 0 none 0");
 
-    expect(run(...onTerminal(process.execPath, ...STATUS)).lines.at(-1)).toMatch(
-      /1 of 1 .*a volume or a disk has a fault/,
+    expect(run(process.execPath, STATUS).lines.at(-1)).toBe(
+      "1 of 1 replica is healthy; a volume or a disk has a fault, see above",
     );
-    expect(run(process.execPath, STATUS).lines.at(-1)).toBe("1 of 1 are well");
   }, 60_000);
 
   it.each([

@@ -1,6 +1,5 @@
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import { usageLines, usageOf } from "../../../../cli/commands/status/usage";
-import { SCRIPT_WORDS, TERMINAL_WORDS } from "../../../../cli/commands/status/status-table";
 import { AGENT_STATE, statistics } from "../../../agent/metrics/agent-state";
 import { agentJson, masterState } from "../../../launcher/support/mesos-state";
 import { TestHost } from "../../../launcher/support/test-host";
@@ -35,8 +34,7 @@ it("status --usage has the agents measure each replica, and says which needs oth
 
   expect(silent).toEqual(["10.0.1.2"]);
   expect(usageOf(replicas, tasks).at(-1)).toEqual({ copy: "stopped-1", restarts: expect.any(Number) });
-  expect(usageLines(SCRIPT_WORDS, [])).toEqual(["copy  CPUs  MiB of memory  restarts"]);
-  expect(usageLines(TERMINAL_WORDS, usageOf(replicas, [...tasks, other]))).toEqual([
+  expect(usageLines(usageOf(replicas, [...tasks, other]))).toEqual([
     "replica    CPUs          MiB of memory  restarts",
     "my-web-2   0.25 of 0.50  50 of 512      3",
     "db-2       ? of 0.50     ? of 512       3",
@@ -59,7 +57,7 @@ test("compares a task that may grow with its limit, and names it while it uses m
     memory_limit_bytes: 512 * 2 ** 20,
   });
 
-  expect(usageLines(TERMINAL_WORDS, [growing("a-1", 90), growing("b-1", 200), growing("c-1", 500)])).toEqual([
+  expect(usageLines([growing("a-1", 90), growing("b-1", 200), growing("c-1", 500)])).toEqual([
     "replica  CPUs  MiB of memory         restarts",
     "a-1      -     90 of 64, limit 512   0",
     "b-1      -     200 of 64, limit 512  0",

@@ -1,7 +1,10 @@
-import { readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { breakingLines, isOlder } from "../../../../cli/commands/upgrade/changelog";
 import { chooseSource, forGit, gitUrl, withoutLogins } from "../../../../cli/commands/upgrade/source";
+import { DOCUMENTED_RELEASE, extractCommit } from "../../../../development/package/extract-commit";
 
 const REPOSITORY = join(__dirname, "../../../..");
 
@@ -31,6 +34,23 @@ describe("the breaking changes", () => {
     const lines = breakingLines("## 0.1.0\n", readFileSync(join(REPOSITORY, "CHANGELOG.md"), "utf8"));
 
     expect(lines).toContain("Breaking changes (0.3.0):");
+  });
+
+  // Users run the upgrade of their installed version, which reads the changelog of the new one.
+  it("reach the users of the last release, with the words that their scripts must replace", () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "old-upgrade-"));
+    const file = "cli/commands/upgrade/changelog.ts";
+    extractCommit(REPOSITORY, DOCUMENTED_RELEASE, [file, "CHANGELOG.md"], folder.path);
+    const script = `
+      const changelogs = process.argv.slice(1).map((root) => fs.readFileSync(root + "/CHANGELOG.md", "utf8"));
+      require("./${file}").breakingLines(...changelogs).join("\\n")`;
+
+    const printed = execFileSync(process.execPath, ["-p", script, folder.path, REPOSITORY], {
+      cwd: folder.path,
+      encoding: "utf8",
+    });
+
+    expect(printed).toMatch(/^- In a pipe or a file, `status` .*`--json`[^]*`sick`.*`unhealthy`/m);
   });
 });
 
