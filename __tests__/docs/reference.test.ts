@@ -5,7 +5,7 @@ import { REPOSITORY } from "./pages";
 
 const page = (name: string) => readFileSync(join(REPOSITORY, "docs/reference", name), "utf8");
 
-it("commands.md lists every command in the group and the order of --help", () => {
+it("commands.md lists every command in the group and the order of help --all", () => {
   const tables = page("commands.md").matchAll(/^\| ([\w ]+) \| \|\n((?:\|.*\n)+)/gm);
   const listed = [...tables].flatMap(([, group, rows = ""]) =>
     [...rows.matchAll(/^\| \[?`([\w-]+)`/gm)].map(([, name]) => ({ group, name })),

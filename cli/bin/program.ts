@@ -15,6 +15,11 @@ import { withDiskAdvice } from "../../machines/protocol/full-disk";
 const FAILED = { cluster: 2, project: 1 } as const;
 
 const HELP = `
+Create a project with: npx ${COMMAND} new FOLDER. Run these commands in it.
+help --all lists all commands, also those for data, machines and monitoring.
+COMMAND --help shows the options and exit codes of each.`;
+
+const HELP_OF_ALL = `
 Run commands in your project's folder. COMMAND --help shows the options and the
 exit codes of each. 0 always means success; other codes differ by command.`;
 
@@ -29,7 +34,8 @@ export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
   const chosen = COMMANDS.find((one) => one.name === named);
   const kind = chosen?.kind ?? usualKind;
   const exit = ({ exitCode }: CommanderError): never => process.exit(exitCode === 0 ? 0 : FAILED[kind]);
-  describeProgram().exitOverride(exit);
+  // A misspelt command gets its suggestion from the list of all.
+  describeProgram(named !== undefined || process.argv.includes("--all")).exitOverride(exit);
   for (const listed of COMMANDS) {
     const command = listed === chosen ? fullCommand(listed).exitOverride(exit) : new Command(listed.name);
     const hidden = listed.name === "load-test" && !IS_SHOP_ALIAS;
@@ -58,7 +64,8 @@ async function explanation(error: unknown): Promise<string> {
   }
 }
 
-function describeProgram(): Command {
+/** @param listsAll whether the help lists all commands, or only those of everyday work, which fit on one screen */
+function describeProgram(listsAll: boolean): Command {
   const { version } = require("../../package.json") as { version: string };
   return addClusterOptions(advising(program))
     .name(COMMAND)
@@ -66,8 +73,17 @@ function describeProgram(): Command {
     .description("Run your application on a Mesos cluster.")
     .version(version)
     .enablePositionalOptions()
-    .configureHelp({ subcommandTerm: (command) => command.name(), visibleOptions: () => [] })
-    .addHelpText("after", `${HELP}\n--version prints the version, which is ${version}.`)
+    .configureHelp({
+      subcommandTerm: (command) => command.name(),
+      visibleOptions: () => [],
+      ...(!listsAll && {
+        visibleCommands: ({ commands }) => commands.filter((one) => one.helpGroup() === "Everyday:"),
+      }),
+    })
+    .addHelpText(
+      "after",
+      `${listsAll ? HELP_OF_ALL : HELP}\n--version prints the version, which is ${version}.`,
+    )
     .showHelpAfterError("Add --help to see the commands.")
     .hook("preAction", requireUnixLineEnds)
     .hook("preAction", refuseUnreadUrl);

@@ -7,7 +7,10 @@ import type { Command } from "commander";
  */
 type Kind = "cluster" | "project";
 
-/** The groups of the help, in its order. A summary has at most 58 characters, so that it takes one line. */
+/**
+ * The groups of `help --all`, in its order. `--help` shows only the first, and must fit in 24 lines. A summary has at most 58 characters,
+ * so that it takes one line.
+ */
 const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summary: string][]>> = {
   Everyday: [
     ["deploy", "project", "Create or update the cluster and its services"],

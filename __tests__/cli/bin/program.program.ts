@@ -44,12 +44,22 @@ describe("cdktf-mesos", () => {
     expect([status, stderr]).toEqual([2, expect.stringContaining("rename that variable to CDKTF_MESOS_URL")]);
   });
 
-  test("lists the everyday commands first and new next, with one line for each command", () => {
+  test("shows the everyday commands on one screen, and says how to list all", () => {
     const { stdout: help } = run("cdktf-mesos", "--help");
-    const [everyday, projects] = help.split("\n\n").slice(2).map(commandsIn);
 
-    expect(everyday).toEqual(expect.arrayContaining(["deploy", "ps", "logs", "status", "exec", "run"]));
-    expect(projects?.[0]).toBe("new");
+    expect(commandsIn(help)).toEqual(
+      COMMANDS.flatMap(({ name, group }) => (group === "Everyday" ? name : [])),
+    );
+    expect(help).toContain("help --all");
+    expect(help.trimEnd().split("\n").length).toBeLessThanOrEqual(24);
+    expect(help).not.toMatch(/.{81}/);
+  });
+
+  test.each(["help", "--help"])("lists all commands with %s --all, with one line for each", (word) => {
+    const { status, stdout: help } = run("cdktf-mesos", word, "--all");
+    const names = COMMANDS.flatMap(({ name }) => (name === "load-test" ? [] : name));
+
+    expect([status, commandsIn(help)]).toEqual([0, [...names, "help"]]);
     expect(help).not.toMatch(/shop|^ {3}|.{81}/im);
   });
 
@@ -57,7 +67,9 @@ describe("cdktf-mesos", () => {
     ["sock-shop", 2],
     ["cdktf-mesos-tools", 1],
   ])("has the alias %s, which still exits with %i at an unknown command", (alias, code) => {
-    expect(commandsIn(run(alias, "--help").stdout)).toEqual(expect.arrayContaining(["status", "rehearse"]));
+    expect(commandsIn(run(alias, "help", "--all").stdout)).toEqual(
+      expect.arrayContaining(["status", "rehearse"]),
+    );
     expect(run(alias, "unknown").status).toBe(code);
   });
 
@@ -66,6 +78,7 @@ describe("cdktf-mesos", () => {
     ["deploy --scale=web=2", 1, "npx cdktf-mesos scale "],
     ["-f compose.yaml ps", 2, "main.ts"],
     ["statsu", 2, "Did you mean status?"],
+    ["bakup", 2, "Did you mean backup?"],
   ])("refuses %s, and names what to use instead", (line, status, advice) => {
     expect(run("cdktf-mesos", ...line.split(" "))).toMatchObject({
       status,

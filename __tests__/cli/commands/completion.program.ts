@@ -39,6 +39,7 @@ describe("completion", () => {
     ["exec ", ["blog-web", "blog-db"]],
     ["logs --tail 5 db w", ["web"]],
     ["logs --tail ", []],
+    ["help --", ["--all"]],
     ["logs --s", ["--since", "--stack"]],
     ["status --stack ", ["site"]],
     ["destroy ", ["site"]],

@@ -18,8 +18,10 @@ export function candidates(words: readonly string[], project: string): string[] 
 
 function wordsAfter(before: readonly string[], begun: string, project: string): readonly string[] {
   const name = commandIn(before);
-  if (name === undefined)
-    return begun.startsWith("-") ? ["--help", "--version"] : [...COMMANDS.map((one) => one.name), "help"];
+  if (name === undefined) {
+    if (!begun.startsWith("-")) return [...COMMANDS.map((one) => one.name), "help"];
+    return before.includes("help") ? ["--all"] : ["--help", "--version"];
+  }
   const listed = COMMANDS.find((one) => one.name === name);
   if (listed === undefined) return [];
   const command = loadCommand(name);
