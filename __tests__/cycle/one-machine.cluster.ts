@@ -174,7 +174,7 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     await run("npx cdktf-mesos ssh master-1 -- sudo /opt/cdktf-mesos/bin/volumes note-backup folder ok");
 
     expect(await run("npx cdktf-mesos move-volume --auto-approve")).toContain(
-      "follows its volume to agent-1; runs only if it has not succeeded yet",
+      "follows its volume to another agent; runs only if it has not succeeded yet",
     );
     expect([before, await runs()]).toEqual([expect.stringContaining("TASK_FINISHED"), before]);
     expect(await run(`npx cdktf-mesos ssh agent-1 -- sudo cat ${note("disk")} ${note("folder")}`)).toContain(

@@ -263,10 +263,10 @@ describe("the shop of a rehearsal", () => {
     expect(stdout.split("\n")).toEqual([
       ...["1", "2", "3"].map((agent) =>
         expect.stringMatching(
-          `^sock-shop-agent-${agent}: type t3\\.large, now m7i\\.large; image ami-\\w+, now ami-0123456789abcdef0$`,
+          `^agent-${agent}: type t3\\.large, now m7i\\.large; image ami-\\w+, now ami-0123456789abcdef0$`,
         ),
       ),
-      expect.stringMatching(/^sock-shop-master-1 is out of date too, but stays: /),
+      expect.stringMatching(/^master-1 is out of date too, but stays: /),
       "",
     ]);
     expect(code).toBe(0);
@@ -280,9 +280,7 @@ describe("the shop of a rehearsal", () => {
     const { code, stdout } = await sockShopWith(changed, "renew");
 
     const replaced = [
-      ...stdout.matchAll(
-        /^replacing sock-shop-agent-(\d); (?:then (\d) (?:is|are) left|it is the last one)$/gm,
-      ),
+      ...stdout.matchAll(/^replacing agent-(\d); (?:then (\d) (?:is|are) left|it is the last one)$/gm),
     ];
     expect(replaced.map(([, agent, left = 0]) => `${agent} ${left}`)).toEqual(["1 2", "2 1", "3 0"]);
     expect(stdout).toMatch(/\ndone; all services are healthy\n$/);

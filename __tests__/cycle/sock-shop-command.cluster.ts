@@ -267,7 +267,7 @@ ${answerOf(folder)}`,
     expect(sockShop(project(alone), "status")).toEqual({
       status: 2,
       stdout: "",
-      stderr: "sock-shop: no master could be queried: 192.0.2.1: gone\n",
+      stderr: "sock-shop: no master could be queried: master-1: gone\n",
     });
   });
 
@@ -280,7 +280,7 @@ ${answerOf(folder)}`,
       status: 2,
       stdout: "",
       stderr:
-        "sock-shop: no master could be queried: 192.0.2.1: it has no launcher; deploy the stack of the services first\n",
+        "sock-shop: no master could be queried: master-1: it has no launcher; deploy the stack of the services first\n",
     });
   });
 
@@ -506,7 +506,7 @@ describe("the command sock-shop", () => {
       status: 1,
       stdout: "carts is stopped\n",
       stderr:
-        "sock-shop: not reached: 192.0.2.1; carts may start again there, so run this command again later\n",
+        "sock-shop: not reached: master-1; carts may start again there, so run this command again later\n",
     });
     const calls = readFileSync(join(folder, "calls"), "utf8");
     expect(calls).toContain("ubuntu@192.0.2.1 ");
@@ -518,7 +518,7 @@ describe("the command sock-shop", () => {
 
     const { status, stderr } = sockShop(folder, "logs", "carts", "--tail", "7");
 
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "sock-shop: 192.0.2.1: gone\n" });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "sock-shop: master-1: gone\n" });
     expect(readFileSync(join(folder, "requests"), "utf8").match(/^\S+-log .*/gm)).toEqual(
       ["start", "service"].map((kind) => `${kind}-log {"services":["carts"],"lines":7}`),
     );
@@ -548,7 +548,7 @@ esac
 
     const { status, stdout, stderr } = sockShop(folder, "logs", "carts", "--since", "2025-12-21T10:00Z");
 
-    expect({ status, stderr }).toEqual({ status: 0, stderr: `sock-shop: 192.0.2.8 ${NO_LOGS}\n` });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: `sock-shop: agent-2 ${NO_LOGS}\n` });
     expect(stdout).toMatch(/^2025-12-21T\d\d:\d\d:00 carts-1 stdout \| one\n$/);
     const calls = readFileSync(join(folder, "calls"), "utf8");
     expect(calls).toMatch(
@@ -559,7 +559,7 @@ esac
   it.each([
     ["a service that wrote nothing", "carts", "true", 0, /^sock-shop: carts wrote nothing from /],
     ["an unknown service", "cart", "true", 2, /got "cart"; did you mean carts\? deployed: carts\n$/],
-    ["agents that keep none", "carts", FOREIGN, 2, /192\.0\.2\.7 keeps no logs.*192\.0\.2\.8 keeps no logs/],
+    ["agents that keep none", "carts", FOREIGN, 2, /agent-1 keeps no logs.*agent-2 keeps no logs/],
   ])("logs --since reports %s", (_, service, answer, status, words) => {
     expect(sockShop(keeping(answer, answer), "logs", service, "--since", "1h")).toEqual({
       status,
@@ -575,7 +575,7 @@ esac
 
     expect(status).toBe(0);
     expect(stdout).toMatch(/carts is healthy\n$/);
-    expect(stderr).toContain("sock-shop: not reached: 192.0.2.1\n");
+    expect(stderr).toContain("sock-shop: not reached: master-1\n");
   });
 
   /** A folder whose ssh ends by this code where its arguments hold these words, and else prints the copies. */

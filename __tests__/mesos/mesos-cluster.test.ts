@@ -204,9 +204,7 @@ describe("MesosCluster", () => {
               ...common.lifecycle.postcondition,
               {
                 condition: '${can(self.tags["cdktf-mesos:runs-tasks"]) == false}',
-                error_message: expect.stringContaining(
-                  "'mastersRunTasks' is false, but demo-master-1 runs tasks",
-                ),
+                error_message: expect.stringContaining("'mastersRunTasks' is false, but master-1 runs tasks"),
               },
             ],
           },

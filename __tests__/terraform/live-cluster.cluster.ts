@@ -266,9 +266,9 @@ describeTerraform("a live cluster in a stack of your own", () => {
       expect(() => stopInstance(project.cloud, String(spot?.id))).toThrow("You can't stop the Spot Instance");
       expect(changes(planned)).toEqual(["create aws_subnet"]);
       expect(outdatedMachines(renewed).map(({ name, differences }) => [name, ...differences])).toEqual([
-        ["moved-agent-2", expect.stringMatching(/^subnet subnet-\w+, now a new one$/)],
-        ["moved-agent-4", expect.stringMatching(/^subnet subnet-\w+, now a new one$/)],
-        ["moved-agent-big-1", "spot instance, now on demand", "older scripts or settings for the boot"],
+        ["agent-2", expect.stringMatching(/^subnet subnet-\w+, now a new one$/)],
+        ["agent-4", expect.stringMatching(/^subnet subnet-\w+, now a new one$/)],
+        ["agent-big-1", "spot instance, now on demand", "older scripts or settings for the boot"],
       ]);
     });
 
@@ -282,7 +282,7 @@ describeTerraform("a live cluster in a stack of your own", () => {
 
       expect(await plan(fewer)).toEqual(
         refusedWith(
-          "moved/Network: these agents are in subnets that the network no longer has: moved-agent-2, moved-agent-4. " +
+          "moved/Network: these agents are in subnets that the network no longer has: agent-2, agent-4. " +
             "Move them first, one after another: npx cdktf-mesos renew.",
         ),
       );

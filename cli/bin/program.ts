@@ -45,7 +45,9 @@ export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
   // a deploy or a rehearsal must finish, even if nobody reads its output
   if (kind === "project") ignoreClosedOutput();
   else exitAtClosedOutput();
-  program.parseAsync().catch(async (error: unknown) => {
+  // Commander would take the option of `help --all` for the name of a command.
+  const argv = process.argv.filter((word) => named !== undefined || word !== "--all");
+  program.parseAsync(argv).catch(async (error: unknown) => {
     progress(`${COMMAND}: ${withDiskAdvice(await explanation(error))}`);
     process.exitCode = FAILED[kind];
   });

@@ -3,6 +3,7 @@ import { imageTags } from "../../machines/protocol/backup-format";
 import { EXIT_CODES } from "../../machines/protocol/exit-codes";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { machineName } from "../../client/cluster/machine-names";
 import { askPins } from "../../client/cluster/pins";
 import { fullName } from "../../client/cluster/service-names";
 import { onEach } from "../../client/cluster/ssh/run";
@@ -130,7 +131,7 @@ export async function* archiveOf(
       });
     if (exitCode !== EXIT_CODES.diskFull) throw error;
     progress(
-      `the disk of ${name} on ${agent} is full, so its tasks pause for the whole transfer; Ctrl-C resumes them`,
+      `the disk of ${name} on ${machineName(cluster, agent)} is full, so its tasks pause for the whole transfer; Ctrl-C resumes them`,
     );
     yield* read("stream");
   }

@@ -14,7 +14,8 @@ names the stacks that have left the program, but are still deployed. Each of sta
   movesState     true if deploy --migrate-state would copy its state; otherwise missing
   migration      the lines of the plan, if deploy would migrate it from an earlier release; otherwise missing
   isPlanned      false if it can be planned only after that deploy, copy or migration; it then has none of the fields below
-  machines       items with the action create, replace, resize, update, remove, set-up, clean or forget
+  machines       items with the action create, replace, resize, update, remove, set-up, clean or forget; a host with a name
+                 in your program has that in ownName
   services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
   jobs           items with add, update, run, check, remove or forget
   routes         items with add, change or remove, named by their service

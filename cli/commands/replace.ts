@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { CLUSTER_TAG } from "../../lib/contracts/aws-tags";
 import { owningMachines, synthesizedProject } from "../../client/cluster/chosen-cluster";
 import type { DeployedProject } from "../../client/cluster/deployed-cluster";
+import { nameInTag } from "../../client/cluster/machine-names";
 import { skipSynthOption, withEditsOption } from "../command-line/deploy-options";
 import { MachineStack } from "../deploy/machines/machine-stack";
 import type { EditOptions } from "../deploy/machines/other-edits";
@@ -61,7 +62,7 @@ async function replace(
   const masters = machines.filter(isMaster);
   if (!accept && (masters.length > 1 || masters.some(({ address }) => stack.onlyMasters.includes(address)))) {
     const hasFolders = foldersOnAws(cluster).some(({ machine }) =>
-      machines.some(({ name }) => name === machine),
+      machines.some(({ tag }) => tag === machine),
     );
     const folders = hasFolders
       ? "folder volumes are copied, but start empty if their machine does not answer; "
@@ -83,15 +84,15 @@ async function replace(
  */
 export function machineNamed(template: Template, node: string, only?: string): NamedMachine {
   const machines = resourcesOf(template, "aws_instance").flatMap(({ address, args }) => {
-    const [cluster, name = ""] = [tagOf(args, CLUSTER_TAG), tagOf(args, "Name")];
+    const [cluster, tag = ""] = [tagOf(args, CLUSTER_TAG), tagOf(args, "Name")];
     return cluster === undefined || cluster !== (only ?? cluster)
       ? []
-      : [{ address, name, node: name.slice(cluster.length + 1) }];
+      : [{ address, tag, name: nameInTag(cluster, tag) }];
   });
-  const [found, ...others] = machines.filter((one) => [one.name, one.node].includes(node));
+  const [found, ...others] = machines.filter((one) => [one.tag, one.name].includes(node));
   if (found === undefined && machines.length === 0)
     throw new Error("replace needs machines on AWS, and the stack has none");
-  if (found !== undefined && others.length === 0) return { address: found.address, name: found.name };
-  const known = machines.map((one) => (found === undefined ? one.node : one.name));
+  if (found !== undefined && others.length === 0) return found;
+  const known = machines.map((one) => (found === undefined ? one.name : one.tag));
   throw new Error(`NODE must be one of ${known.join(", ")}, got ${JSON.stringify(node)}`);
 }

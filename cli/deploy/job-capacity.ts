@@ -1,4 +1,5 @@
 import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { withMachineNames } from "../../client/cluster/machine-names";
 import { mastersOf } from "../../client/cluster/launcher";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { progress } from "../../client/terminal/print";
@@ -49,6 +50,6 @@ export class JobCapacity {
       .any("job-capacity", {})
       .catch(() => []);
     this.stopsBackup ||= found.some(({ isBackup }) => isBackup);
-    return found.map(({ text }) => text);
+    return found.map(({ text }) => withMachineNames(cluster, text));
   }
 }

@@ -7,6 +7,7 @@ import type { CloudConfig } from "../../lib/machine/cloud-config";
 // eslint-disable-next-line no-restricted-syntax -- this file of the library does not load cdktf
 import { tarGzip } from "../../lib/machine/tar";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { machineName } from "../../client/cluster/machine-names";
 import { mastersOf } from "../../client/cluster/launcher";
 import { onHost } from "../../client/cluster/ssh/run";
 import { outputOf, streamOn } from "../../client/cluster/ssh/stream";
@@ -206,7 +207,7 @@ export class Machines {
     if (!this.userData.has(host)) await runAsRoot(cluster, host, 'eval "$(cat)"', corrections);
     await runScript(cluster, host, ["retire-node"]);
     const printed = await runScript(cluster, host, ["remove-docker"]);
-    if (printed !== "") progress(`${host}: ${printed.trim()}`);
+    if (printed !== "") progress(`${machineName(cluster, host)}: ${printed.trim()}`);
   }
 
   /** Does what cloud-init does at the first boot. */

@@ -19,6 +19,7 @@ import { Stack } from "./stack";
 import { storedState } from "./state";
 import { migrateAll, type MigratedCluster, type MigratedStack } from "./steps";
 import { measureOn, surveyCluster } from "./survey";
+import { machinesIn } from "../../client/cluster/machine-names";
 
 /** A migration that has changed nothing yet. */
 export interface Migration {
@@ -156,7 +157,7 @@ async function planFound({ project, stop }: Session, found: FoundCluster): Promi
       userDataOf(found, login),
       stop.signal,
     ),
-    lines: planLines(plan, hadReboots ? undefined : output.reboot_hours),
+    lines: planLines(plan, machinesIn(output), hadReboots ? undefined : output.reboot_hours),
     refusals: [...(isOwn ? await harmfulEdits(found) : []), ...plan.refusals],
   };
 }

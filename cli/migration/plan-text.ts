@@ -4,6 +4,7 @@ import type { Copy } from "./container-data";
 import { type ClusterPlan, hasScaledAgents } from "./plan";
 import { sizeOf } from "./saved-data";
 import { getsTls } from "./differences";
+import { type ClusterMachines, machineName } from "../../client/cluster/machine-names";
 
 const DOWNTIME = {
   machines:
@@ -18,7 +19,7 @@ const DOWNTIME = {
  *
  * @param newRebootHours the hours in which machines reboot for updates, if they have not done so far
  */
-export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] {
+export function planLines(plan: ClusterPlan, machines: ClusterMachines, newRebootHours?: string): string[] {
   const { facts, renewal } = plan;
   const hasBegun = renewal !== "nothing" && plan.journal.length > 0;
   const foreign = renewal === "nothing" ? [] : plan.foreign;
@@ -47,7 +48,9 @@ export function planLines(plan: ClusterPlan, newRebootHours?: string): string[] 
       ...plan.copies.map((copy) =>
         copyLine(
           copy,
-          copy.to ? `moves into the volume ${copy.to.volume}` : `is saved on ${copy.container.host}`,
+          copy.to
+            ? `moves into the volume ${copy.to.volume}`
+            : `is saved on ${machineName(machines, copy.container.host ?? "")}`,
         ),
       ),
       ...plan.lost.map((copy) => copyLine(copy, `IS LOST, because ${copy.container.host} is gone`)),

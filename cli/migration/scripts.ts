@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { machineName } from "../../client/cluster/machine-names";
 import { onHost } from "../../client/cluster/ssh/run";
 import { feed, startScript, detachedStreamOn } from "../../client/cluster/ssh/stream";
 import { progress } from "../../client/terminal/print";
@@ -37,7 +38,9 @@ export async function runAsRoot(
   const command = `sudo bash -euo pipefail -c ${shellWord(line)}`;
   const { status, stdout, stderr } = await onHost(cluster, host, command, { input });
   if (status !== 0)
-    throw new Error(`${host}: ${`${stdout}${stderr}`.trim().split("\n").slice(-15).join("\n")}`);
+    throw new Error(
+      `${machineName(cluster, host)}: ${`${stdout}${stderr}`.trim().split("\n").slice(-15).join("\n")}`,
+    );
 }
 
 /** Does some work on several hosts at once, and waits for all, also if one fails. */

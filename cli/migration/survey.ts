@@ -1,6 +1,6 @@
 /** Asks the machines of a cluster what they have stored. It changes nothing. */
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { shownNames } from "../../client/cluster/nodes";
+import { machineName } from "../../client/cluster/machine-names";
 import type { Measure } from "./plan-surveyed";
 import { isNode, parseFiles, type Survey } from "./read-facts";
 import type { Files } from "./read-tasks";
@@ -10,10 +10,9 @@ import { runScript } from "./scripts";
 export async function surveyCluster(cluster: DeployedCluster): Promise<Survey> {
   const hosts = [...new Set([...cluster.masters, ...cluster.agents])];
   const answers = await Promise.allSettled(hosts.map((host) => readMachine(cluster, host)));
-  const names = shownNames(cluster);
   const failures = answers.flatMap((answer, index) =>
     answer.status === "rejected"
-      ? `  ${names.get(hosts[index] ?? "")}: ${(answer.reason as Error).message}`
+      ? `  ${machineName(cluster, hosts[index] ?? "")}: ${(answer.reason as Error).message}`
       : [],
   );
   if (failures.length > 0)

@@ -1,5 +1,6 @@
 import { shellWord } from "../../lib/contracts/shell-word";
 import type { DeployedCluster } from "./deployed-cluster";
+import { machineName } from "./machine-names";
 import { onHost } from "./ssh/run";
 
 /**
@@ -14,6 +15,6 @@ export async function asRoot(
 ): Promise<string[]> {
   const line = `$([ "$(id -u)" = 0 ] || echo sudo -n) sh -ec ${shellWord(commands.join("; "))}`;
   const { status, stdout, stderr } = await onHost(cluster, host, line);
-  if (status !== 0) throw new Error(`${host}: ${stderr || `ended with ${status}`}`);
+  if (status !== 0) throw new Error(`${machineName(cluster, host)}: ${stderr || `ended with ${status}`}`);
   return stdout.split("\n").filter(Boolean);
 }

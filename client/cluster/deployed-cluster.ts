@@ -16,6 +16,7 @@ import { readOutputs } from "./outputs/read-outputs";
 import type { Bastion } from "../../lib/contracts/output-format";
 import { frontsOf } from "./urls";
 import { declaredVolumes, type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
+import { hostAmong, machinesIn } from "./machine-names";
 
 /** An ssh-agent that holds a key. */
 export interface KeyAgent {
@@ -53,9 +54,11 @@ export interface DeployedCluster {
   readonly sshPort: string;
   /** Machines with a name, port, user or key of their own, by host; absent if there are none. */
   readonly ownLogins?: ReadonlyMap<string, MachineOutput>;
+  /** Names that follow neither from these lists nor from `ownLogins`, by host. Read them with `machineName`. */
+  readonly names?: ReadonlyMap<string, string>;
   /** Instance ids by host: a replaced machine may keep its address, but has another host key. */
   readonly instanceIds: ReadonlyMap<string, string>;
-  /** Names of the machines that differed from their declaration at the last deploy. */
+  /** Tags `Name` of the machines that differed from their declaration at the last deploy. */
   readonly outdated: readonly string[];
   /** Hours in which machines reboot for updates by themselves; absent if they do not. */
   readonly rebootHours?: string;
@@ -134,16 +137,13 @@ export function clusterOf(
       ...(volume.disk && hasStack(folder) && { disk: { ...volume.disk, stackFolder: folder } }),
       host: hostOf(agents.find((one) => one.name === volume.agent) ?? { host: volume.host }),
     }));
-  const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);
   return {
     name,
     otherProject: cluster.home?.project,
     ...(cluster.environment !== undefined && { scope: guestScope(cluster.environment) }),
     ...((cluster.format ?? 0) < FORMAT && { migration: cluster.format === 0 ? "unfinished" : "due" }),
     user: cluster.ssh_user,
-    masters: masters.map(hostOf),
-    agents: agents.map(hostOf),
-    nodeAddresses: cluster.node_addresses,
+    ...machinesIn(cluster),
     fronts: frontsOf(cluster),
     hasFront: urls.length > 0,
     internalFronts: cluster.internal_urls,
@@ -152,19 +152,9 @@ export function clusterOf(
     instanceIds: new Map(
       machines.map((one) => [hostOf(one), (one.instance_id ?? one.host).replaceAll("/", "_")]),
     ),
-    ...(own.length > 0 && { ownLogins: new Map(own.map((one) => [hostOf(one), one])) }),
     outdated,
     rebootHours: cluster.reboot_hours,
     bastion,
     ...(volumes.length > 0 && { volumes }),
   };
-}
-
-/** The address of a machine, or its name if the address could mean another one. */
-function hostAmong(machines: readonly MachineOutput[], machine: MachineOutput): string {
-  const { host, name } = machine;
-  if (name === undefined) return host;
-  return machines.some((other) => other.name !== name && [other.host, other.name].includes(host))
-    ? name
-    : host;
 }

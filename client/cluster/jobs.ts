@@ -3,6 +3,7 @@ import { COMMAND } from "../terminal/print";
 import { localTime } from "../terminal/past-time";
 import { textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
+import { type ClusterMachines, withMachineNames } from "./machine-names";
 import { isInScope } from "./environment-scope";
 import { mastersOf } from "./launcher";
 
@@ -60,13 +61,13 @@ export function jobTable(jobs: readonly JobState[]): string[] {
 }
 
 /** Why jobs have failed or wait, and what to do. */
-export function jobRemarks(jobs: readonly JobState[]): string[] {
+export function jobRemarks(cluster: ClusterMachines, jobs: readonly JobState[]): string[] {
   return jobs.flatMap(({ job, failed, late, waits, last, refused = [] }) => [
     ...refused,
     ...(failed
       ? [`${job} has failed: ${failureOf(last)}; for its output, run: npx ${COMMAND} logs ${job}`]
       : []),
-    ...(waits === null ? [] : [`${job} waits: ${waits}`]),
+    ...(waits === null ? [] : [`${job} waits: ${withMachineNames(cluster, waits)}`]),
     ...(late && waits === null ? [`${job} is late; see, on the leading master: ${LOG}`] : []),
   ]);
 }

@@ -1,5 +1,6 @@
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import type { DeployedCluster } from "./deployed-cluster";
+import { allHosts, hostsByAddress, machineName, numberedNames, withMachineNames } from "./machine-names";
 import type { ReplicaStatus } from "./replicas";
 import { onEach, type RemoteRun } from "./ssh/run";
 
@@ -12,16 +13,16 @@ export const PRIVATE_ADDRESS =
   "ip -4 -oneline route get 192.0.2.1 | sed -n 's/.* src \\([0-9.]*\\).*/\\1/p'; }";
 
 /**
- * The host of a node, which is given by its name, such as master-1, agent-2 or its own, or by one of its addresses.
+ * The host of a node, which is given by its name, by its number among the masters or agents, or by one of its addresses.
  *
  * @throws Error that lists all nodes, when this is none of them
  */
 export async function hostOf(cluster: DeployedCluster, node: string): Promise<string> {
   const host = await findHost(cluster, node);
   if (host !== undefined) return host;
-  const names = nodeNames(cluster);
+  const names = allHosts(cluster).map((one) => machineName(cluster, one));
   throw new Error(
-    `NODE must be one of ${[...names.values()].join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
+    `NODE must be one of ${names.join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
   );
 }
 
@@ -31,15 +32,14 @@ export async function hostOf(cluster: DeployedCluster, node: string): Promise<st
  * @throws Error with the message of ssh, if the outputs give this address to a node that accepts no login
  */
 export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
-  const names = nodeNames(cluster);
-  const hosts = [...names.keys()];
+  const [hosts, numbered] = [allHosts(cluster), numberedNames(cluster)];
   const found =
-    hosts.find((host) => cluster.ownLogins?.get(host)?.name === node) ??
-    hosts.find((host) => [host, names.get(host)].includes(node));
+    hosts.find((host) => machineName(cluster, host) === node) ??
+    hosts.find((host) => [host, numbered.get(host)].includes(node));
   if (found !== undefined) return found;
-  // Mesos and status know machines by their private addresses
-  const [name, shown] = [namesByAddress(cluster).get(node), shownNames(cluster)];
-  const expected = hosts.filter((host) => shown.get(host) === name);
+  // Mesos knows machines by their private addresses
+  const owner = hostsByAddress(cluster).get(node);
+  const expected = owner === undefined ? [] : [owner];
   if (hosts.length === 1 && expected.length === 1) return expected[0];
   let failed: RemoteRun | undefined;
   // An address may have changed since the last deploy.
@@ -49,58 +49,21 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
     if (answered !== undefined) return answered.host;
     failed ??= answers.find(({ host, status }) => status !== 0 && expected.includes(host));
   }
-  if (failed !== undefined) throw new Error(`cannot log in to ${name}: ${failed.stderr}`);
+  if (failed !== undefined)
+    throw new Error(`cannot log in to ${machineName(cluster, node)}: ${failed.stderr}`);
   return undefined;
 }
 
-/** Names of the nodes by their hosts: masters, then agents. One with both roles counts only as a master. */
-export function nodeNames(cluster: DeployedCluster): ReadonlyMap<string, string> {
-  return new Map([...numbered("master", cluster.masters), ...numbered("agent", plainAgents(cluster))]);
-}
-
-/** Like `nodeNames`, but a host with a name of its own keeps that. */
-export function shownNames(cluster: DeployedCluster): ReadonlyMap<string, string> {
-  return new Map(
-    [...nodeNames(cluster)].map(([host, name]) => [host, cluster.ownLogins?.get(host)?.name ?? name]),
-  );
-}
-
-/** Those names by the addresses that Mesos knows. Agents that AWS scales have none. */
-export function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
-  const names = shownNames(cluster);
-  return new Map([...hostsByAddress(cluster)].map(([address, host]) => [address, names.get(host) ?? host]));
-}
-
-/** The hosts by the addresses that Mesos knows. */
-export function hostsByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
-  const hosts = [...cluster.masters, ...cluster.agents];
-  const addresses = cluster.nodeAddresses?.length === hosts.length ? cluster.nodeAddresses : hosts;
-  return new Map(hosts.map((host, index) => [addresses[index] ?? host, host]));
-}
-
-/** The replicas with the names of their agents in place of the addresses. */
+/** The replicas with the names of their agents in place of the addresses, for people. JSON has the addresses. */
 export function withAgentNames(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
 ): ReplicaStatus[] {
-  const names = namesByAddress(cluster);
   return replicas.map((replica) => ({
     ...replica,
-    mesos: replica.mesos.map((task) => ({ ...task, agent: names.get(task.agent) ?? task.agent })),
+    why: replica.why && withMachineNames(cluster, replica.why),
+    mesos: replica.mesos.map((task) => ({ ...task, agent: machineName(cluster, task.agent) })),
   }));
-}
-
-/** Each host once: the agents that are not masters, then the masters. */
-export function agentsFirst(cluster: DeployedCluster): string[] {
-  return [...plainAgents(cluster), ...cluster.masters];
-}
-
-function plainAgents({ masters, agents }: DeployedCluster): string[] {
-  return agents.filter((host) => !masters.includes(host));
-}
-
-function numbered(role: string, hosts: readonly string[]): (readonly [string, string])[] {
-  return hosts.map((host, index) => [host, `${role}-${index + 1}`]);
 }
 
 /** Name of a service inside the cluster. */

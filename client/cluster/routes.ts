@@ -3,6 +3,7 @@ import { CERTIFICATE_DAYS } from "../../lib/contracts/router";
 import { COMMAND } from "../terminal/print";
 import { milliseconds, textTable } from "../terminal/text";
 import type { DeployedCluster } from "./deployed-cluster";
+import { type ClusterMachines, machineName } from "./machine-names";
 import { isInScope } from "./environment-scope";
 import { networksText, type PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";
@@ -128,7 +129,11 @@ function dateOf(seconds: number): string {
 }
 
 /** The problems of routers and certificates, each with its fix, and the addresses for AAAA records. */
-export function routeRemarks(reports: readonly RouterReport[], now = Date.now()): string[] {
+export function routeRemarks(
+  cluster: ClusterMachines,
+  reports: readonly RouterReport[],
+  now = Date.now(),
+): string[] {
   const ending = routeStates(reports).filter(
     ({ certificate, certificateEnd: end }) =>
       certificate === "own" && (end ?? 0) < now / 1000 + CERTIFICATE_DAYS * 86_400,
@@ -138,9 +143,10 @@ export function routeRemarks(reports: readonly RouterReport[], now = Date.now())
     ...(addresses.length > 0 ? [`for IPv6 visitors, point AAAA records to ${addresses.join(", ")}`] : []),
     ...reports
       .filter(({ running }) => running === false)
+      .map(({ host }) => machineName(cluster, host))
       .map(
-        ({ host }) =>
-          `the router of ${host} does not run; to see why: npx ${COMMAND} ssh ${host} "sudo journalctl -n 20 -u 'mesos-router*'"`,
+        (name) =>
+          `the router of ${name} does not run; to see why: npx ${COMMAND} ssh ${name} "sudo journalctl -n 20 -u 'mesos-router*'"`,
       ),
     ...reports
       .flatMap(({ uncertified = [] }) => uncertified)

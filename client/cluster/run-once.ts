@@ -2,6 +2,7 @@ import type { LastStatus, RunEnding, RunEvent, RunOnce } from "../../machines/pr
 import { warn } from "../terminal/print";
 import { VISITS_LABEL } from "../../lib/contracts/policy-format";
 import type { DeployedCluster } from "./deployed-cluster";
+import { machineName, withMachineNames } from "./machine-names";
 import { mastersOf } from "./launcher";
 import { overSsh } from "./launcher/over-ssh";
 import { Session } from "./launcher/session";
@@ -16,8 +17,8 @@ export async function launchingMaster(cluster: DeployedCluster): Promise<string>
   if (found !== undefined) return found.host;
   const reasons = answers.map(({ host, error }) =>
     error?.code === "no-launcher"
-      ? `${host} has no launcher; deploy a task or a job first`
-      : `${host}: ${error?.message}`,
+      ? `${machineName(cluster, host)} has no launcher; deploy a task or a job first`
+      : `${machineName(cluster, host)}: ${error?.message}`,
   );
   throw new Error(`no master can start it: ${reasons.join("; ")}`);
 }
@@ -38,7 +39,12 @@ export function runOnce(
   const session = new Session(master, overSsh(cluster, { isDetached: true }));
   const silenceSec = "service" in task ? SILENCE_SEC : undefined;
   return session
-    .ask("run-once", task, { onEvent, onLog: (line) => warn(line), signal, silenceSec })
+    .ask("run-once", task, {
+      onEvent,
+      onLog: (line) => warn(withMachineNames(cluster, line)),
+      signal,
+      silenceSec,
+    })
     .finally(() => session.close());
 }
 

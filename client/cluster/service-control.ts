@@ -1,6 +1,7 @@
 import type { WaitEvent } from "../../machines/protocol/requests/waits";
 import { print, progress, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
+import { withMachineNames } from "./machine-names";
 import { askAny, mastersOf } from "./launcher";
 import { waitLines } from "./wait-lines";
 
@@ -27,12 +28,13 @@ export async function startService(
  */
 export async function becomesHealthy(cluster: DeployedCluster, service: string): Promise<boolean> {
   const lineOf = waitLines();
-  const show = (line: string | undefined): void => void (line !== undefined && progress(line));
+  const show = (line: string | undefined): void =>
+    void (line !== undefined && progress(withMachineNames(cluster, line)));
   const listeners = { onEvent: (event: WaitEvent) => show(lineOf(event)), onLog: show };
   const wait = { name: service, limitSec: HEALTHY_SEC };
   const result = await mastersOf(cluster).any("await-service", wait, listeners);
   if (!("reason" in result)) return true;
-  progress([...(result.report?.lines ?? []), `${service}: ${result.reason}`].join("\n"));
+  show([...(result.report?.lines ?? []), `${service}: ${result.reason}`].join("\n"));
   process.exitCode = 1;
   return false;
 }

@@ -35,6 +35,8 @@ export interface ClusterOutput {
 export interface MachineOutput {
   readonly host: string;
   readonly name?: string;
+  /** Like `agent-big-1`, for an agent of a group on AWS. */
+  readonly name_in_group?: string;
   readonly port?: number | string;
   readonly user?: string;
   readonly key_file?: string;

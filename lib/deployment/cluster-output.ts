@@ -21,6 +21,8 @@ export interface ClusterOutputProps {
   readonly masters: readonly MesosHost[];
   /** The agents, to which groups may still be added. Those of an imported cluster are unknown. */
   readonly agents?: readonly MesosHost[];
+  /** The name of the agent at an index, if it belongs to a group. */
+  readonly nameInGroup?: (index: number) => string | undefined;
   /** Addresses by which Mesos knows the masters, and the agents. */
   readonly addresses?: () => readonly string[];
   /** Names of the machines that differ from their declaration. */
@@ -58,7 +60,10 @@ export class ClusterOutput extends Construct {
       key_file: ssh.privateKeyFile,
       bastion: bastionOf(ssh),
       masters: masters.map(machineOutput),
-      agents: agents.map(machineOutput),
+      agents: agents.map((agent, index) => ({
+        ...machineOutput(agent),
+        name_in_group: props.nameInGroup?.(index),
+      })),
       node_addresses: props.addresses?.(),
       environment: guestOn(cluster),
       outdated,

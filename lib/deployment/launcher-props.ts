@@ -72,7 +72,10 @@ export interface LauncherProps extends SharedCluster {
   /** Set for hosts of your own. */
   readonly hasOwnHosts?: true;
   /** Data for the output, which only a cluster that creates its machines has. */
-  readonly machines?: Pick<ClusterOutputProps, "agents" | "addresses" | "outdated" | "rebootHours">;
+  readonly machines?: Pick<
+    ClusterOutputProps,
+    "agents" | "nameInGroup" | "addresses" | "outdated" | "rebootHours"
+  >;
   /** Data for the output, from the project that creates the cluster. */
   readonly borrowed?: object;
 }

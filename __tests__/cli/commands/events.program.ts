@@ -72,13 +72,13 @@ describe("an event", () => {
   ])("is a line of plain text: %j", (fields, words) => {
     const event = plainEvent({ ...fields, time: 1 } as ClusterEvent);
 
-    expect(eventLine(event).replace(/^\S+ /, "")).toBe(words);
+    expect(eventLine(event, { masters: [], agents: [] }).replace(/^\S+ /, "")).toBe(words);
   });
 
   it("shows its machine by name, if that is known", () => {
-    expect(eventLine({ ...RUN, time: 1, kind: "started" }, new Map([[RUN.machine, "agent-2"]]))).toMatch(
-      / web-1 started on agent-2$/,
-    );
+    expect(
+      eventLine({ ...RUN, time: 1, kind: "started" }, { masters: [], agents: ["other", RUN.machine] }),
+    ).toMatch(/ web-1 started on agent-2$/);
   });
 });
 
@@ -129,7 +129,7 @@ describe("the command events", () => {
     ).toEqual({
       code: 0,
       stdout: `${JSON.stringify(ended)}\n`,
-      stderr: "sock-shop: 192.0.2.1 records no events, because it has no launcher; deploy first\n",
+      stderr: "sock-shop: master-1 records no events, because it has no launcher; deploy first\n",
     });
   });
 

@@ -46,7 +46,9 @@ const RELEASES = [
 /** One master is new, and one does not answer. */
 async function releases(args: string[], history: Partial<History> = {}): Promise<string[]> {
   jest.clearAllMocks();
-  jest.mocked(cluster).mockResolvedValue({ masters: ["new", "old", "away"] } as unknown as DeployedCluster);
+  jest
+    .mocked(cluster)
+    .mockResolvedValue({ masters: ["new", "old", "away"], agents: [] } as unknown as DeployedCluster);
   answerRequests((_, __, host) => {
     if (host === "away") throw new LauncherError(host, "unreachable", "timed out");
     return {
@@ -66,7 +68,7 @@ describe("the command releases", () => {
       `${at(15)} stop a@example.com 1111111 blog-worker`,
       `${at(20)} rollback the masters 1111111 blog-web it does not start`,
     ]);
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining("away"));
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining("master-3: timed out"));
   });
 
   it.each([
@@ -155,7 +157,7 @@ it("events has each task of a release once, however far the clocks of masters di
   merged.add("two", { ...event, release: "x", time: START + 500 });
   merged.add("two", { ...event, release: "y", time: START + 1, kind: "deployed" });
 
-  expect(merged.take().map((one) => eventLine(one))).toEqual([
+  expect(merged.take().map((one) => eventLine(one, { masters: [], agents: [] }))).toEqual([
     expect.stringMatching(/web was rolled back to commit 1111111 by a@/),
     expect.stringMatching(/web was deployed from commit 1111111 by a@/),
   ]);

@@ -91,6 +91,6 @@ it("rollback exits with 1 if a master has missed it", async () => {
 
   expect(await sandbox.run(commandScript("rollback"), [])).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("not reached: 192.0.2.2"),
+    stderr: expect.stringContaining("not reached: master-2"),
   });
 });

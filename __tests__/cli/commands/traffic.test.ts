@@ -25,7 +25,7 @@ let late: string[];
 
 async function traffic(line: string, chosen = "production"): Promise<string> {
   jest.clearAllMocks();
-  const deployed = { masters: ["master"], scope: { names: ["staging"], chosen } };
+  const deployed = { masters: ["master"], agents: [], scope: { names: ["staging"], chosen } };
   jest.mocked(cluster).mockResolvedValue(deployed as unknown as DeployedCluster);
   answerRequests((request, params) => {
     if (request === "add-traffic-rules") rules.push(...(params.rules as TrafficRule[]));

@@ -39,7 +39,7 @@ describe("the leftovers of a stack", () => {
 
     expect(found(stack(), claims)).toEqual(["web", "worker", "cache delete", "data keep"]);
     expect(leftoversOf(stack(), claims).owners).toEqual([owner("1")]);
-    expect(leftoverLines("pr-5", claims).join("\n")).toMatch(
+    expect(leftoverLines({ masters: [], agents: [] }, "pr-5", claims).join("\n")).toMatch(
       /remove +service worker\n +DELETE +volume cache[^]*data stays/,
     );
   });

@@ -151,7 +151,9 @@ describe("the data in the VOLUME of a task", () => {
     const plan = await planOf(upgraded(SERVER, edit("main.ts", /^new MesosTask.*\n/m, "")));
 
     expect(plan.removed).toMatchObject([{ name: "plain" }]);
-    expect(planLines(plan)).toContain("  Data      /shared of plain (48 MiB) is saved on 10.47.255.240");
+    expect(planLines(plan, { masters: ["10.47.255.240"], agents: [] })).toContain(
+      "  Data      /shared of plain (48 MiB) is saved on master-1",
+    );
   });
 });
 
@@ -510,7 +512,9 @@ describe("TLS", () => {
   const having = (cluster: Upgraded, role: keyof Survey, path: string, text = "") =>
     withFiles(cluster, role, (files) => ({ ...files, [path]: text }));
   const isNamed = async (cluster: Upgraded) =>
-    planLines(await planOf(cluster)).some((line) => line.includes("encrypt the traffic of Mesos"));
+    planLines(await planOf(cluster), { masters: [], agents: [] }).some((line) =>
+      line.includes("encrypt the traffic of Mesos"),
+    );
 
   it("is named in the plan of a cluster on AWS that gets it, and in no other", async () => {
     const cluster = upgraded(ON_AWS);

@@ -58,7 +58,7 @@ describe.each(outdatedIds())("the cluster %s", (id) => {
     const world = new World(cluster);
     await world.deploy();
 
-    const lines = planLines(plan);
+    const lines = planLines(plan, { masters: [], agents: [] });
     expectGolden(
       `migration/${id.replace("/", "-")}.txt`,
       `${lines.join("\n")}\n\n${JSON.stringify(outcomeOf(world), undefined, 2)}\n`,

@@ -1,5 +1,5 @@
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
-import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
+import { agentsFirst, numberedNames } from "../../../client/cluster/machine-names";
 import { outageOf } from "../../../cli/commands/renew/reboots";
 
 /** The machines have names, and addresses that end in these numbers. */
@@ -10,7 +10,7 @@ function cluster(masters: number[], agents: number[]) {
 }
 
 it("a machine with both roles is listed once, as a master", () => {
-  expect(Object.fromEntries(nodeNames(cluster([1], [1, 2])))).toEqual({
+  expect(Object.fromEntries(numberedNames(cluster([1], [1, 2])))).toEqual({
     "127.0.0.1": "master-1",
     "127.0.0.2": "agent-1",
   });

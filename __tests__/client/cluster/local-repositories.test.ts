@@ -39,7 +39,7 @@ it("a machine whose root disk has backups is not replaced, even with --accept", 
   const project = { cluster: async () => cluster };
 
   await expect(
-    replaceMachines(project as never, {} as never, [{ name: volume.machine }] as never, true),
+    replaceMachines(project as never, {} as never, [{ tag: volume.machine }] as never, true),
   ).rejects.toThrow(/the backups of db are in \S+ on the root disk of agent-1.*Set 'repository'/);
   await refuseLostBackups(cluster, ["demo-agent-2"]);
 });

@@ -60,12 +60,13 @@ it("shows the guards that all routers apply", () => {
 });
 
 it("names a router that does not run, a missing certificate, and your own one two weeks before its end", () => {
+  const cluster = { masters: [], agents: ["one", "two", "three"] };
   const always = [
-    expect.stringMatching(/^the router of three does not run; /),
+    expect.stringMatching(/^the router of agent-3 does not run; .* ssh agent-3 /),
     "b.com needs a certificate: it is being ordered",
   ];
-  expect(routeRemarks(REPORTS, -5 * DAY_SEC * 1000)).toEqual(always);
-  expect(routeRemarks(REPORTS, 0)).toEqual([
+  expect(routeRemarks(cluster, REPORTS, -5 * DAY_SEC * 1000)).toEqual(always);
+  expect(routeRemarks(cluster, REPORTS, 0)).toEqual([
     ...always,
     "your certificate for a.com ends on 1970-01-11; deploy a new one",
   ]);

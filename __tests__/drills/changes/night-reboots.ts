@@ -33,7 +33,7 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
 
   const lost = await cutPowerInReboot(cluster.agents, boots);
   await backdate(first, 30, TURN);
-  await untilStatusShows(shop, new RegExp(`^${lost.address} has not come back`));
+  await untilStatusShows(shop, /^agent-\d+ has not come back/);
   await sleep(STEPS_MS);
   if (kept().length !== boots.size - 1) throw new Error(`all machines must wait for ${lost.address}`);
   if (!(await mustSucceed(first, "cat", TURN)).includes(` ${lost.address} `))

@@ -45,7 +45,11 @@ jest.mock("node:timers/promises", () => ({
   },
 }));
 
-const cluster = { masters: ["m1", "m2", "m3"], volumes: [{ name: "data" }] } as unknown as DeployedCluster;
+const cluster = {
+  masters: ["m1", "m2", "m3"],
+  agents: [],
+  volumes: [{ name: "data" }],
+} as unknown as DeployedCluster;
 const masters = () => mastersOf(cluster);
 const by = { id: "1", person: "bob" };
 const RESTORE = "a restore of data by alice";

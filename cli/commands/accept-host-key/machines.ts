@@ -1,6 +1,6 @@
 /** Finds the machines that the user means, without a login to them. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { nodeNames } from "../../../client/cluster/nodes";
+import { allHosts, machineName, numberedNames } from "../../../client/cluster/machine-names";
 import type { Bastion } from "../../../lib/contracts/output-format";
 import { bastionLogin, type Login, machineLogin } from "../../../client/cluster/ssh/login";
 import { refusedRoute } from "../../../client/cluster/ssh/records";
@@ -14,7 +14,7 @@ export interface Machine {
 
 /** The bastion comes first, because the way to the others leads through it. */
 export function machinesOf(cluster: DeployedCluster): Machine[] {
-  const nodes = [...nodeNames(cluster)].map(([host, name]) => ({ name, cluster, host }));
+  const nodes = allHosts(cluster).map((host) => ({ name: machineName(cluster, host), cluster, host }));
   const { bastion } = cluster;
   return bastion ? [{ ...loneMachine(bastionLogin(cluster, bastion)), name: "bastion" }, ...nodes] : nodes;
 }
@@ -23,10 +23,16 @@ export function machinesOf(cluster: DeployedCluster): Machine[] {
 export function namedMachine(cluster: DeployedCluster, wanted: string): Machine {
   const all = machinesOf(cluster);
   const hosts = [...cluster.masters, ...cluster.agents];
-  const own = all.filter((one) => one.cluster.ownLogins?.get(one.host)?.name === wanted);
+  const numbered = numberedNames(cluster);
+  const own = all.filter(({ name }) => name === wanted);
   const others = all.filter((one) => {
     const { address, record } = machineLogin(one.cluster, one.host);
-    return [one.name, address, record, one.cluster.nodeAddresses?.[hosts.indexOf(one.host)]].includes(wanted);
+    return [
+      numbered.get(one.host),
+      address,
+      record,
+      one.cluster.nodeAddresses?.[hosts.indexOf(one.host)],
+    ].includes(wanted);
   });
   const [found, second] = own.length > 0 ? own : others;
   if (found !== undefined && second === undefined) return found;

@@ -10,11 +10,11 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { GROWING_CLUSTER } from "../../../lib/contracts/terraform-names";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { agentsFirst, machineName } from "../../../client/cluster/machine-names";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { copyRecords } from "../../deploy/machines/hand-over";
 import { refuseEndedRollbacks } from "../../deploy/machines/other-edits";
 import { mastersRunTasks } from "../../deploy/machines/replace-machines";
-import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { feed, outputOf, startScript } from "../../../client/cluster/ssh/stream";
 import type { ApplyOptions } from "../../deploy/apply";
@@ -52,7 +52,7 @@ export function addMasters(options: ApplyOptions): Promise<void> {
     }
     print("done; the cluster has three masters");
     if (resourcesOf(steps.home.template, "aws_autoscaling_group").length > 0)
-      print(`agents that AWS scales depend on master-1 until you run: npx ${COMMAND} renew`);
+      print(`agents that AWS scales depend on the first master until you run: npx ${COMMAND} renew`);
   });
 }
 
@@ -73,24 +73,24 @@ async function grow(steps: Steps, growth: Growth): Promise<void> {
   await steps.apply(await steps.plan(growth.machines));
   const whole = await steps.plan();
   const cluster = await steps.clusterAfter(whole);
-  const [first = "", second = ""] = cluster.masters;
+  const [first = "", second = "", third = ""] = cluster.masters;
   const known = async (host: string) => (await run(cluster, host, "check")).split(" ");
   await awaitLogin(cluster, second, steps.signal);
   const addresses = await known(second);
   await holdReboots(steps.cluster, progress);
 
-  progress("step 2 of 5: master-2 joins");
+  progress(`step 2 of 5: ${machineName(cluster, second)} joins`);
   if (needsPairing(whole.plan ?? {}, growth, (await known(first)).length))
     await pair(steps, cluster, growth, addresses);
   await run(cluster, second, "step-down");
 
-  progress("step 3 of 5: master-3 joins");
+  progress(`step 3 of 5: ${machineName(cluster, third)} joins`);
   await steps.apply(await steps.plan([growth.second, growth.third]));
 
   progress("step 4 of 5: giving the earlier machines the addresses of all masters");
   for (const host of earlierNodes(steps.cluster)) {
     steps.signal.throwIfAborted();
-    progress(`  ${nodeNames(steps.cluster).get(host)}`);
+    progress(`  ${machineName(steps.cluster, host)}`);
     await run(steps.cluster, host, "follow", String(mastersRunTasks(cluster)), ...addresses);
   }
 
@@ -121,7 +121,9 @@ async function pair(
     await run(cluster, first, "serve-among", ...addresses);
     await steps.apply(join);
   } catch (error) {
-    progress("master-2 has not joined, so master-1 goes back to leading alone");
+    progress(
+      `${machineName(cluster, second)} has not joined, so ${machineName(cluster, first)} goes back to leading alone`,
+    );
     const report = ({ message }: Error) => progress(message);
     await run(cluster, second, "stand-by").catch(report);
     await run(cluster, first, "serve-alone").catch(report);

@@ -4,8 +4,9 @@
  */
 import { aws, placeOptions, roleNote } from "../../../client/cluster/aws-cli";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { allHosts, machineName, withMasters } from "../../../client/cluster/machine-names";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
-import { hostOf, nodeNames } from "../../../client/cluster/nodes";
+import { hostOf } from "../../../client/cluster/nodes";
 import { operating } from "../../../client/cluster/operations";
 import { isHealthy, isStopped } from "../../../client/cluster/replicas";
 import { becomesHealthy } from "../../../client/cluster/service-control";
@@ -77,12 +78,12 @@ async function awaitServices(cluster: DeployedCluster, services: readonly string
   const unhealthy: string[] = [];
   for (const service of services) if (!(await becomesHealthy(cluster, service))) unhealthy.push(service);
   for (const master of cluster.masters.slice(1)) {
-    const alone = { ...cluster, masters: [master] };
+    const alone = withMasters(cluster, [master]);
     const lacking = (await installedReplicas(alone)).filter((one) => !isHealthy(one) && !isStopped(one));
     for (const service of new Set(lacking.map((one) => one.service)))
       if (!unhealthy.includes(service) && !(await becomesHealthy(alone, service))) {
         warn(
-          `${service} does not run as ${master} wants it; if a master has missed a deploy, run: npx ${COMMAND} deploy --repair`,
+          `${service} does not run as ${machineName(cluster, master)} wants it; if a master has missed a deploy, run: npx ${COMMAND} deploy --repair`,
         );
         unhealthy.push(service);
       }
@@ -104,7 +105,7 @@ async function prepare(steps: Steps, options: ChangeOptions): Promise<Prepared> 
     wasChanged: state.some(({ address, values }) => address === resources.record && values.triggers_replace),
     hasRouters: resources.routers.length > 0,
     groups: groups.map(({ values }) => String(values.name)),
-    skipped: skipped.map((host) => nodeNames(steps.cluster).get(host) ?? host),
+    skipped: skipped.map((host) => machineName(steps.cluster, host)),
   };
   announcement(change).forEach(print);
   await confirm("Stop the services, and go on?", options, steps.signal);
@@ -121,12 +122,11 @@ async function reachablePart(cluster: DeployedCluster, skipped: readonly string[
     throw new Error(
       `--skip must leave most of the masters, got ${masters.length} of ${cluster.masters.length}`,
     );
-  const names = nodeNames(cluster);
-  const runs = await onEach(cluster, [...names.keys()].filter(isKept), "sudo true");
+  const runs = await onEach(cluster, allHosts(cluster).filter(isKept), "sudo true");
   const problems = runs.flatMap(({ host, status, stderr }) =>
-    status === 0 ? [] : `  ${names.get(host)}: ${stderr}`,
+    status === 0 ? [] : `  ${machineName(cluster, host)}: ${stderr}`,
   );
-  if (problems.length === 0) return { ...cluster, masters };
+  if (problems.length === 0) return withMasters(cluster, masters);
   throw new Error(
     `nothing was changed, because these machines do not answer; bring them back, or leave them out with --skip NODE:\n${problems.join("\n")}`,
   );

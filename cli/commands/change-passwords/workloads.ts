@@ -3,6 +3,7 @@ import { FORMER_NAMES } from "../../../machines/protocol/requests/former-names";
 import type { Declaration } from "../../../machines/protocol/declaration-format";
 import type { Cause } from "../../../machines/protocol/requests/operations";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName, withMasters } from "../../../client/cluster/machine-names";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";
 import { NotDeployed } from "../../../client/cluster/not-deployed";
 import {
@@ -59,14 +60,14 @@ export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads>
 async function requireOnAllMasters(cluster: DeployedCluster, names: readonly string[]): Promise<void> {
   const problems: string[] = [];
   for (const master of cluster.masters.slice(1)) {
-    const alone = { ...cluster, masters: [master] };
+    const alone = withMasters(cluster, [master]);
     const declarations = await askAny(alone, "declarations", {}).catch(noneWithoutLauncher);
     const known = [
       ...(await installedReplicas(alone)).map(({ service }) => service),
       ...declarations.map(({ name }) => name),
     ];
     const missing = names.filter((name) => !known.includes(name));
-    if (missing.length > 0) problems.push(`  ${master}: ${missing.join(", ")}`);
+    if (missing.length > 0) problems.push(`  ${machineName(cluster, master)}: ${missing.join(", ")}`);
   }
   if (problems.length === 0) return;
   throw new Error(
@@ -76,7 +77,7 @@ async function requireOnAllMasters(cluster: DeployedCluster, names: readonly str
       `If add-masters has failed, run it again; otherwise run: npx ${COMMAND} deploy --repair`,
       "If you cannot deploy because the secret is lost, stop each of them first:",
       // Without a deploy, the launcher may know only the former name.
-      `  npx ${COMMAND} ssh ${cluster.masters[0]} -- sudo /opt/cdktf-mesos/launcher/bin/api ${FORMER_NAMES.stop} name=NAME`,
+      `  npx ${COMMAND} ssh ${machineName(cluster, cluster.masters[0] ?? "")} -- sudo /opt/cdktf-mesos/launcher/bin/api ${FORMER_NAMES.stop} name=NAME`,
     ].join("\n"),
   );
 }
@@ -130,7 +131,10 @@ async function forEach(
   const work = async (): Promise<void> => {
     for (let name; (name = names.shift()) !== undefined;)
       for (const { host, error } of await mastersOf(cluster).each(request, { name, ...params }))
-        if (error) problems.add(`${host}${error.isMissed ? " could not be reached" : ""}: ${error.message}`);
+        if (error)
+          problems.add(
+            `${machineName(cluster, host)}${error.isMissed ? " could not be reached" : ""}: ${error.message}`,
+          );
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
   if (problems.size > 0) throw new Error([...problems].join("; "));

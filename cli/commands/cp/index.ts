@@ -15,6 +15,7 @@ import { endsOf } from "./places";
 import { agentProgramFile } from "./program";
 import { type Choice, remotesOf } from "./remotes";
 import { recordChange } from "../../../client/cluster/releases/record";
+import { machineName } from "../../../client/cluster/machine-names";
 
 const HELP = `
 A copy into an existing folder keeps the source's name; end the source with /.
@@ -75,7 +76,7 @@ async function copy(
       meter.clear();
       if (!options.quiet)
         progress(
-          `the old folder is kept; to delete it, run:\n  npx ${COMMAND} ssh ${host} -- sudo rm -r ${printable(path)}`,
+          `the old folder is kept; to delete it, run:\n  npx ${COMMAND} ssh ${machineName(deployed, host)} -- sudo rm -r ${printable(path)}`,
         );
     },
     warn: (text) => {

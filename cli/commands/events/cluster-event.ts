@@ -1,6 +1,7 @@
 import { withoutEscapes } from "../../../machines/protocol/escapes";
 import type { ClusterEvent } from "../../../machines/protocol/requests/logs";
 import { localTime } from "../../../client/terminal/past-time";
+import { type ClusterMachines, machineName, withMachineNames } from "../../../client/cluster/machine-names";
 
 export type { ClusterEvent };
 
@@ -27,10 +28,10 @@ const WORDS: Readonly<Record<string, string>> = {
   "agent-back": "is back",
 };
 
-/** A line for people. @param names of machines, by their addresses */
-export function eventLine(event: ClusterEvent, names?: ReadonlyMap<string, string>): string {
+/** A line for people. */
+export function eventLine(event: ClusterEvent, cluster: ClusterMachines): string {
   const { time, kind, task, state, reason } = event;
-  const machine = names?.get(event.machine ?? "") ?? event.machine;
+  const machine = event.machine && machineName(cluster, event.machine);
   // Its reason is a whole sentence.
   if (kind === "refused") return `${localTime(time)} ${reason}`;
   if (event.release !== undefined) return releaseLine(event);
@@ -38,7 +39,7 @@ export function eventLine(event: ClusterEvent, names?: ReadonlyMap<string, strin
   const subject = task?.replace(/-\d{14}$/, "") ?? machine;
   const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
   const why = reason ?? (kind === "failed" ? state : undefined);
-  return `${localTime(time)} ${subject} ${WORDS[kind] ?? kind}${place}${why === undefined ? "" : `: ${why}`}`;
+  return `${localTime(time)} ${subject} ${WORDS[kind] ?? kind}${place}${why === undefined ? "" : `: ${withMachineNames(cluster, why)}`}`;
 }
 
 function releaseLine({

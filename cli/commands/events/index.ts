@@ -3,11 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { deployedNames } from "../../../client/cluster/deployed-names";
 import { isInScope } from "../../../client/cluster/environment-scope";
 import { mastersOf } from "../../../client/cluster/launcher";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
-import { namesByAddress } from "../../../client/cluster/nodes";
 import { SIGNAL_MS } from "../../../client/cluster/ssh/ssh-until-interrupted";
 import { WHERE_TO_RUN } from "../../command-line/help";
 import { pastTime } from "../../command-line/parsers";
@@ -93,11 +93,10 @@ async function events(
     time >= (since ?? 0) &&
     Math.floor(time) <= (until ?? Infinity) &&
     (names.length === 0 ? service === "" || isInScope(cluster, service) : names.includes(service));
-  const machines = namesByAddress(cluster);
   const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)
-      .map((event) => (json === true ? JSON.stringify(event) : eventLine(event, machines)));
+      .map((event) => (json === true ? JSON.stringify(event) : eventLine(event, cluster)));
     if (lines.length > 0) print(lines.join("\n"));
   };
   show(past);
@@ -113,17 +112,17 @@ async function askMasters(cluster: DeployedCluster, service?: string): Promise<M
   const onEvent = (some: readonly ClusterEvent[], master: string) =>
     some.forEach((one) => merged.add(master, plainEvent(one)));
   const answers = await mastersOf(cluster).each("events", { service }, { onEvent });
-  const failures = answers.flatMap(({ error }) => (error ? failureOf(error) : []));
+  const failures = answers.flatMap(({ error }) => (error ? failureOf(cluster, error) : []));
   if (failures.length === answers.length)
     throw new Error(`no master could be queried: ${failures.join("; ")}`);
   failures.forEach(warn);
   return merged;
 }
 
-function failureOf({ host, code, message }: LauncherError): string {
+function failureOf(cluster: DeployedCluster, { host, code, message }: LauncherError): string {
   return code === "no-launcher"
-    ? `${host} records no events, because it has no launcher; deploy first`
-    : `${host}: ${message}`;
+    ? `${machineName(cluster, host)} records no events, because it has no launcher; deploy first`
+    : `${machineName(cluster, host)}: ${message}`;
 }
 
 /** Prints new events until Ctrl-C, or until nobody reads them. */
@@ -165,7 +164,7 @@ async function followMaster(
       // Ctrl-C reaches ssh too, and may do so first.
       await sleep(SIGNAL_MS);
       if (!signal.aborted && !isReported)
-        warn(`${failureOf(error as LauncherError)}; trying again every ${RETRY_MS / 1000} s`);
+        warn(`${failureOf(cluster, error as LauncherError)}; trying again every ${RETRY_MS / 1000} s`);
       isReported = true;
     }
     await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);

@@ -1,4 +1,5 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { findHost } from "../../../client/cluster/nodes";
 import {
   replicaName,
@@ -37,7 +38,7 @@ export async function loginHost(
   const host = await findHost(deployed, task.agent);
   if (host === undefined) {
     throw new Error(
-      `${replicaName(replica)} runs on ${task.agent}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,
+      `${replicaName(replica)} runs on ${machineName(deployed, task.agent)}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,
     );
   }
   return host;

@@ -4,6 +4,7 @@ import { type LogLines, logText } from "../../../machines/protocol/requests/logs
 import { DROPPED_OUTPUT } from "../../../machines/protocol/script-lines";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName, withMachineNames } from "../../../client/cluster/machine-names";
 import { askJobs, jobNames } from "../../../client/cluster/jobs";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";
 import type { Listeners } from "../../../client/cluster/launcher/session";
@@ -192,8 +193,10 @@ async function printRecords(
     lines: count,
   })) {
     for (const { replica, lines } of result)
-      process.stdout.write(logText({ source: `${replica} unit  `, lines }));
-    if (error) warn(`${host}: ${error.message}`);
+      process.stdout.write(
+        logText({ source: `${replica} unit  `, lines: lines.map((line) => withMachineNames(cluster, line)) }),
+      );
+    if (error) warn(`${machineName(cluster, host)}: ${error.message}`);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
+import { machineName } from "../../../client/cluster/machine-names";
+import { onEach } from "../../../client/cluster/ssh/run";
 import { COMMAND, warn } from "../../../client/terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { withoutExecutor } from "./executor-lines";
@@ -29,7 +30,9 @@ export async function keptLines(
     (name) => `sudo /opt/cdktf-mesos/bin/kept-logs ${shellWord(name)} ${since} ${until}`,
   );
   const runs = await onEach(cluster, cluster.agents, commands.join(" && "));
-  const failed = runs.filter(({ status }) => status !== 0).map(reason);
+  const failed = runs
+    .filter(({ status }) => status !== 0)
+    .map(({ host, stderr }) => reason(machineName(cluster, host), stderr));
   if (failed.length === runs.length) throw new Error(failed.join("; ") || "the cluster has no agents");
   for (const words of failed) warn(words);
   return withoutExecutor(mergeByTime(runs.map(({ stdout }) => stdout)));
@@ -46,9 +49,9 @@ export function lastOfEach(lines: readonly KeptLine[], count: number): KeptLine[
   return [...lines].reverse().filter(isKept).reverse();
 }
 
-function reason({ host, stderr }: RemoteRun): string {
-  if (!/command not found|No such file/.test(stderr)) return `${host}: ${stderr}`;
-  return `${host} keeps no logs, because ${COMMAND} has not set it up`;
+function reason(name: string, stderr: string): string {
+  if (!/command not found|No such file/.test(stderr)) return `${name}: ${stderr}`;
+  return `${name} keeps no logs, because ${COMMAND} has not set it up`;
 }
 
 /** The lines in the outputs of `kept-logs` on several machines, in the order of time. */

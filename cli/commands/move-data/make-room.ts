@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { hostOf } from "../../../client/cluster/nodes";
 import { askReplicas, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
@@ -33,7 +34,8 @@ async function makeRoom(cluster: DeployedCluster, done: Set<string>): Promise<vo
   const waiting = replicas.find(lacksRoom);
   const [volume] = waiting?.volumes ?? [];
   if (waiting === undefined || volume === undefined) return;
-  const { host, agent } = volumeNamed(cluster, volume.name);
+  const { host, agent: declared } = volumeNamed(cluster, volume.name);
+  const agent = machineName(cluster, declared);
   for (const replica of replicas.filter(mayRestart)) {
     if ((await hostOf(cluster, replica.mesos[0]?.agent ?? "")) !== host) continue;
     progress(`restarting ${replicaName(replica)}, to free capacity for ${waiting.service} on ${agent}`);

@@ -2,6 +2,7 @@ import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { commandAdvice } from "../../../client/cluster/command-advice";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { feed, outputOf, startScript, type Stream } from "../../../client/cluster/ssh/stream";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { progress } from "../../../client/terminal/print";
@@ -66,13 +67,13 @@ export class FolderCopy {
 
   /** A line for a move that has stopped after the switch. The next run may copy the old data again. */
   public keepAdvice(): string {
-    const { name, agent } = this.volume;
+    const [{ name }, agent] = [this.volume, machineName(this.source[0], this.volume.agent)];
     return `the old data of ${name} is in ${this.retired} on ${agent}; keep it until move-volume has succeeded`;
   }
 
   /** Lines on how to delete the old data, once the move has finished. */
   public deleteAdvice(): string {
-    const { name, agent } = this.volume;
+    const [{ name }, agent] = [this.volume, machineName(this.source[0], this.volume.agent)];
     const advice = commandAdvice("volumes", "--delete", path.basename(this.retired));
     return `the old data of ${name} is kept on ${agent}; to delete it, run:\n  ${advice}`;
   }

@@ -1,5 +1,6 @@
 /** Moves volumes to other agents. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { holdReboots } from "../../../client/cluster/machines/night-reboots";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
@@ -38,7 +39,9 @@ export function moveVolumes(options: MoveOptions): Promise<void> {
     const moves: Move[] = [];
     for (const one of pending) moves.push(...(await moveAll(one, () => movesIn(one, steps), options)));
     await steps.deployOthers();
-    print(`done; ${moves.map(({ from, to }) => `${from.name} is on ${to}`).join(", ")}`);
+    print(
+      `done; ${moves.map(({ from, to }) => `${from.name} is on ${machineName(steps.cluster, to)}`).join(", ")}`,
+    );
   };
   return inSteps("move-volume", options, work, true);
 }
@@ -90,7 +93,7 @@ async function lostFolders(
     ? `undo the edit, and first run: npx ${COMMAND} replace NODE`
     : `restore its volumes on their new agent: npx ${COMMAND} recover`;
   throw new Error(
-    `${silent.map(({ host, stderr }) => `${host} does not answer (${stderr})`).join(", ")}. If it is lost, ${fix}`,
+    `${silent.map(({ host, stderr }) => `${machineName(cluster, host)} does not answer (${stderr})`).join(", ")}. If it is lost, ${fix}`,
   );
 }
 
@@ -133,7 +136,7 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
     );
   const volumes = moves.map(({ from }) => from);
   const services = await usersOf(cluster, volumes);
-  const lines = moves.map(describeMove);
+  const lines = moves.map((move) => describeMove(cluster, move));
   for (const copy of copies) lines.push(await copy.check());
   const down =
     services.length === 0

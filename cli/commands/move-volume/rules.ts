@@ -2,6 +2,7 @@
 import { declaredVolumes, type DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { listOf, referenceOf, resourcesOf, type Template } from "../../../client/stacks/template";
 import { type StateResource, tagOf } from "../../../client/terraform/plan";
+import { type ClusterMachines, machineName } from "../../../client/cluster/machine-names";
 
 /** A volume that the program has on another agent. */
 export interface Move {
@@ -74,11 +75,11 @@ function isPending(from: DeployedVolume, to: DeployedVolume, record: StateResour
 }
 
 /** A sentence on the data of a volume during its move. */
-export function describeMove({ from: { name, agent }, to, way }: Move): string {
+export function describeMove(cluster: ClusterMachines, { from: { name, agent }, to, way }: Move): string {
   const how = {
     copy: "Its folder is copied through this computer and compared, and the old one is kept",
     attach: "Its disk is attached there",
     snapshot: "That is in another zone, so a new disk is made from a snapshot, which is kept",
   };
-  return `${name} moves from ${agent} to ${to}. ${how[way]}.`;
+  return `${name} moves from ${machineName(cluster, agent)} to ${machineName(cluster, to)}. ${how[way]}.`;
 }

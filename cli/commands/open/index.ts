@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { portStates } from "../../../client/cluster/published-ports";
 import { askReplicas } from "../../../client/cluster/replicas";
 import { askRouters, ipv6Addresses, type RouterReport, routeStates } from "../../../client/cluster/routes";
@@ -12,7 +13,7 @@ import { checkUrls } from "../../deploy/url-check";
 import { allowedNetwork, CHECK_VARIABLE, ownAddress } from "../../deploy/url-check/network";
 import { PAGE_TASK, PROMETHEUS_PORT, STANDBY_TASK } from "../../../lib/contracts/monitoring-names";
 import { serviceThrough } from "../../../client/cluster/monitoring/ask-service";
-import { nodeNames, serviceHost } from "../../../client/cluster/nodes";
+import { serviceHost } from "../../../client/cluster/nodes";
 import { forwardPort } from "../../../client/cluster/ssh/forward-port";
 import { firstToAnswer } from "../../../client/cluster/ssh/run";
 import { proxySites } from "../../../lib/contracts/proxy-sites";
@@ -123,8 +124,7 @@ async function openMonitoring(cluster: DeployedCluster, port: number): Promise<v
 
 /** A query string that gives the page the names of the machines, which Mesos and Prometheus do not know. */
 function namesQuery(cluster: DeployedCluster): string {
-  const byHost = nodeNames(cluster);
-  const names = [...cluster.masters, ...cluster.agents].map((host) => byHost.get(host));
+  const names = [...cluster.masters, ...cluster.agents].map((host) => machineName(cluster, host));
   const pairs = cluster.nodeAddresses?.map((address, index) => `${address}=${names[index]}`);
   return pairs?.length === names.length ? `?${[...new Set(pairs)].join("&")}` : "";
 }

@@ -1,5 +1,6 @@
 /** Decides which hosts and volumes are lost, from the program, the state and the hosts' responses. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { type ClusterMachines, machineName } from "../../../client/cluster/machine-names";
 import type { HostAnswer } from "../../../client/cluster/machines/host-kinds";
 import { machineLogin } from "../../../client/cluster/ssh/login";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
@@ -40,13 +41,14 @@ export interface Losses {
 }
 
 /** @throws Error unless each host of the program is blank or a node of the cluster */
-export function requireUsable(answers: readonly HostAnswer[]): void {
+export function requireUsable(cluster: ClusterMachines, answers: readonly HostAnswer[]): void {
   const problems = answers.flatMap(({ host, kind, detail }) => {
+    const machine = `${machineName(cluster, host)} (${host})`;
     if (kind === "foreign")
-      return `${host} belongs to the cluster ${detail}; put another server's address into your program`;
+      return `${machine} belongs to the cluster ${detail}; put another server's address into your program`;
     if (kind !== "unreachable") return [];
     return (
-      `cannot log in to ${host}: ${detail}\n` +
+      `cannot log in to ${machine}: ${detail}\n` +
       "  Start it, and check that it accepts your SSH key. If it is lost, put a new server's address into your program."
     );
   });
@@ -83,7 +85,7 @@ export function lossesOf(
     const hasMoved = before !== undefined && before !== volume.agent;
     if (hasMoved && living.includes(before))
       throw new Error(
-        `the volume ${volume.name} is on ${before}, which still runs, but the program has it on ${volume.agent}; ` +
+        `the volume ${volume.name} is on ${machineName(cluster, before)}, which still runs, but the program has it on ${machineName(cluster, volume.agent)}; ` +
           `undo that edit, or run: npx ${COMMAND} move-volume`,
       );
     const hasNewHost = hasMoved || blank.includes(volume.host);

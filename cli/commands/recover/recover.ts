@@ -1,8 +1,8 @@
 /** The phases of a recovery. Each run finds out again what is lost, so it continues an interrupted one. */
 import type { Command } from "commander";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { allHosts, machineName, withMasters } from "../../../client/cluster/machine-names";
 import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
-import { nodeNames } from "../../../client/cluster/nodes";
 import { askPins, withPinWords } from "../../../client/cluster/pins";
 import { applyPlan, confirm, showPlan } from "../../deploy/apply";
 import { deployStacks } from "../../deploy/deploy";
@@ -66,8 +66,8 @@ class Recovery {
 
   public async run(): Promise<void> {
     const { session, cluster, runners, options } = this;
-    const answers = await askHostKinds(cluster, [...nodeNames(cluster).keys()]);
-    requireUsable(answers);
+    const answers = await askHostKinds(cluster, allHosts(cluster));
+    requireUsable(cluster, answers);
     for (const runner of runners)
       this.states.set(runner, existingResources({ prior_state: await runner.state<Plan["prior_state"]>() }));
     const { contents, hasBegun } = await surveyVolumes(cluster);
@@ -83,7 +83,7 @@ class Recovery {
     if (hasBegun) await startRestored(cluster, kept, launchers);
     if (blank.length + lost.length + adopted.length > 0) {
       const masters = cluster.masters.filter((host) => launchers.includes(host));
-      await refuseOlderCommits(session.project, { ...cluster, masters });
+      await refuseOlderCommits(session.project, withMasters(cluster, masters));
       if (!options.allowUnset)
         for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
       const living = answers.flatMap(({ host, kind }) => (kind === "node" ? host : []));
@@ -137,7 +137,7 @@ class Recovery {
     const { cluster, options } = this;
     const lines = blank.map(
       (host) =>
-        `Host      ${host} is new or reinstalled, and will be set up as ${nodeNames(cluster).get(host)}`,
+        `Host      ${host} is new or reinstalled, and will be set up as ${machineName(cluster, host)}`,
     );
     for (const old of left)
       lines.push(`Old host  ${old.address} ${farewell(await askOldHost(cluster, old), options.abandon)}`);
@@ -147,7 +147,7 @@ class Recovery {
       );
     const sources: Source[] = [];
     for (const volume of cluster.volumes ?? []) {
-      const { name, agent } = volume;
+      const [{ name }, agent] = [volume, machineName(cluster, volume.agent)];
       if (!lost.includes(volume)) {
         lines.push(
           `Volume    ${name} ${adopted.includes(volume) ? `keeps the data that is on ${agent}` : "stays as it is"}`,

@@ -1,5 +1,6 @@
 /** Chooses the data for each lost volume, and puts it in place. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { withMasters } from "../../../client/cluster/machine-names";
 import { Interrupted } from "../../../client/cluster/ssh/stream";
 import {
   chooseBackup,
@@ -153,7 +154,7 @@ export function restoreVolumes(
         print(`${volume.name} ${backupOf(volume) ? "is restored" : "starts empty"}`);
       }
     };
-    const living = { ...cluster, masters: launchers };
+    const living = withMasters(cluster, launchers);
     const services = launchers.length > 0 ? await usersOf(living, volumes) : [];
     signal.throwIfAborted();
     await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
@@ -182,7 +183,7 @@ export async function startRestored(
   for (const volume of volumes)
     if (hasUnfinishedRecovery(await listingOf(cluster, volume))) marked.push(volume);
   if (marked.length === 0) return;
-  const living = { ...cluster, masters: launchers };
+  const living = withMasters(cluster, launchers);
   await holdingVolumes(cluster, marked, { kind: "recovery" }, async (held) => {
     await startUsers(living, await usersOf(living, held), held);
     for (const volume of held) await finishOperation(cluster, volume);

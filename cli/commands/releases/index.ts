@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { historyInScope } from "../../../client/cluster/environment-scope";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { serviceNames } from "../../../client/cluster/service-names";
@@ -90,7 +91,9 @@ checkPeriod(command);
 /** @throws Error if no master answers */
 async function askHistory(deployed: DeployedCluster): Promise<History> {
   const answers = await mastersOf(deployed).each("releases", {});
-  const failures = answers.flatMap(({ host, error }) => (error ? `${host}: ${error.message}` : []));
+  const failures = answers.flatMap(({ host, error }) =>
+    error ? `${machineName(deployed, host)}: ${error.message}` : [],
+  );
   if (failures.length === answers.length)
     throw new Error(`no master could be queried: ${failures.join("; ")}`);
   failures.forEach((failure) => warn(failure));

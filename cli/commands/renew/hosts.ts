@@ -1,7 +1,7 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { agentsFirst, machineName } from "../../../client/cluster/machine-names";
 import { applyShown } from "../../deploy/apply";
-import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach } from "../../../client/cluster/ssh/run";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { provisionersIn, resourcesOf, type Template } from "../../../client/stacks/template";
@@ -35,16 +35,16 @@ const FIXED = ["NODE_ROLE", "WEAVE_MTU", "WEAVE_ENCRYPTED"];
 export async function outdatedHosts(template: Template, cluster: DeployedCluster): Promise<OutdatedHost[]> {
   const setups = hostSetups(template);
   if (setups.length === 0) return [];
-  const names = nodeNames(cluster);
   const answers = await onEach(cluster, agentsFirst(cluster), ASK);
   return answers.flatMap(({ host, status, stdout, stderr }) => {
-    if (status !== 0) throw new Error(`the settings of ${host} cannot be read: ${stderr}`);
+    if (status !== 0)
+      throw new Error(`the settings of ${machineName(cluster, host)} cannot be read: ${stderr}`);
     const live = settingsIn(stdout);
     const setup = setups.find(({ settings }) =>
       ["CLUSTER_NAME", "HOST_ADDRESS"].every((key) => settings[key] === live[key]),
     );
     const found = setup && difference(live, setup.settings);
-    return setup && found ? [{ name: names.get(host) ?? host, address: setup.address, ...found }] : [];
+    return setup && found ? [{ name: machineName(cluster, host), address: setup.address, ...found }] : [];
   });
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { agentsFirst, machineName } from "../../../client/cluster/machine-names";
 import { relieve } from "../../../client/cluster/machines/relieve";
-import { agentsFirst, nodeNames } from "../../../client/cluster/nodes";
 import { onEach, onHost } from "../../../client/cluster/ssh/run";
 import { withOwnLogins } from "../../../client/cluster/ssh/sharing";
 import { COMMAND } from "../../../client/terminal/print";
@@ -34,14 +34,14 @@ const REBOOT =
  * @throws Error if a machine cannot be reached
  */
 export async function waitingMachines(cluster: DeployedCluster): Promise<WaitingMachine[]> {
-  const names = nodeNames(cluster);
   const answers = await onEach(cluster, agentsFirst(cluster), "test ! -e /run/reboot-required");
   // test exits with 0 or 1
   const silent = answers.find(({ status }) => status > 1);
-  if (silent !== undefined) throw new Error(`${silent.host} cannot be reached: ${silent.stderr}`);
+  if (silent !== undefined)
+    throw new Error(`${machineName(cluster, silent.host)} cannot be reached: ${silent.stderr}`);
   return answers
     .filter(({ status }) => status !== 0)
-    .map(({ host }) => ({ host, name: names.get(host) ?? host }));
+    .map(({ host }) => ({ host, name: machineName(cluster, host) }));
 }
 
 /** The end of a sentence about the reboot of the only master, if that runs tasks; otherwise empty. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { shownNames } from "../../../client/cluster/nodes";
+import { machineName } from "../../../client/cluster/machine-names";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { localTime } from "../../../client/terminal/past-time";
 import { COMMAND, warn } from "../../../client/terminal/print";
@@ -27,7 +27,7 @@ export async function askAgents(
     input.length,
     `requests ${Buffer.from(JSON.stringify(query)).toString("base64")}`,
   );
-  const [stop, names] = [new AbortController(), shownNames(cluster)];
+  const stop = new AbortController();
   let waiting: Found[] | undefined = [];
   const sessions = cluster.agents.map((host) => {
     let settle: ((found?: Found) => void) | undefined;
@@ -37,7 +37,7 @@ export async function askAgents(
       for (const [since, until] of found.gaps ?? []) {
         const end = until > Date.now() ? "now" : localTime(until / 1000);
         warn(
-          `requests of ${names.get(host)} are missing from ${localTime(since / 1000)} until ${end}: it could not write its log, as on a full disk`,
+          `requests of ${machineName(cluster, host)} are missing from ${localTime(since / 1000)} until ${end}: it could not write its log, as on a full disk`,
         );
         process.exitCode = 1;
       }
@@ -51,7 +51,7 @@ export async function askAgents(
       if (status !== 0 && !stop.signal.aborted) {
         warn(
           printable(
-            `the requests of ${names.get(host)} are missing: ${stderr || `it has ended with ${status}`}`,
+            `the requests of ${machineName(cluster, host)} are missing: ${stderr || `it has ended with ${status}`}`,
           ),
         );
         process.exitCode = 1;

@@ -4,7 +4,7 @@ import { folderPath, NODE_FILE, WEAVE_FILE } from "../../../lib/contracts/artifa
 import { NODE_JS_FOLDER } from "../../../lib/contracts/file-paths";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { shownNames } from "../../../client/cluster/nodes";
+import { allHosts, machineName } from "../../../client/cluster/machine-names";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { Interrupted, outputOf, startScript } from "../../../client/cluster/ssh/stream";
 import { clusterHelp } from "../../command-line/help";
@@ -59,15 +59,14 @@ async function save(cluster: DeployedCluster, folder: string): Promise<void> {
 
 /** The machines that answer, by systems like `debian-13`. Each system may have another build of Mesos. */
 async function hostsBySystem(cluster: DeployedCluster): Promise<Map<string, string[]>> {
-  const names = shownNames(cluster);
-  const answers = await onEach(cluster, [...names.keys()], '. /etc/os-release && echo "$ID-$VERSION_ID"');
+  const answers = await onEach(cluster, allHosts(cluster), '. /etc/os-release && echo "$ID-$VERSION_ID"');
   const systems = new Map<string, string[]>();
   for (const { host, stdout, stderr } of answers) {
     const system = stdout.trim();
     if (/^[a-z]+-[\d.]+$/.test(system)) {
       systems.set(system, [...(systems.get(system) ?? []), host]);
     } else {
-      warn(`skipping ${names.get(host)}: ${stderr || `unknown system ${JSON.stringify(system)}`}`);
+      warn(`skipping ${machineName(cluster, host)}: ${stderr || `unknown system ${JSON.stringify(system)}`}`);
       process.exitCode = 1;
     }
   }
@@ -78,7 +77,7 @@ async function hostsBySystem(cluster: DeployedCluster): Promise<Map<string, stri
 /** Copies a file from the first machine that can send it. */
 async function copy(cluster: DeployedCluster, { program, name, hosts }: Wanted, store: Store): Promise<void> {
   for (const host of hosts) {
-    print(`Copying ${program} from ${shownNames(cluster).get(host)}`);
+    print(`Copying ${program} from ${machineName(cluster, host)}`);
     try {
       const bytes = await store(name, outputOf(startScript(cluster, host, SCRIPT, program.toLowerCase())));
       return print(`  ${name}: ${(bytes / 2 ** 20).toFixed(1)} MiB`);

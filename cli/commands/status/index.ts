@@ -2,12 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName, nameInTag } from "../../../client/cluster/machine-names";
 import { environmentRemarks } from "../../../client/cluster/environment-scope";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/cluster/jobs";
 import { askAny } from "../../../client/cluster/launcher";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
-import { shownNames, withAgentNames } from "../../../client/cluster/nodes";
+import { withAgentNames } from "../../../client/cluster/nodes";
 import {
   askAllReplicas,
   askReplicas,
@@ -152,6 +153,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     currentRules(cluster, replicas),
   ]);
   if (json) faults.forEach((fault) => warn(fault));
+  const named = volumes.map((volume) => ({ ...volume, agent: machineName(cluster, volume.agent) }));
   const [routes, ports] = [routeStates(routers), portStates(routers)];
   const isAllHealthy =
     replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy);
@@ -161,10 +163,10 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     ...leftRemarks([...replicas, ...jobs]),
     ...scaleRemarks(replicas),
     ...protectionRemarks(replicas),
-    ...volumeRemarks(volumes),
-    ...routeRemarks(routers),
+    ...volumeRemarks(named),
+    ...routeRemarks(cluster, routers),
     ...ruleRemarks(rules),
-    ...jobRemarks(jobs),
+    ...jobRemarks(cluster, jobs),
     ...reboots,
     ...outdatedLines(cluster),
     ...environmentRemarks(cluster, all),
@@ -174,12 +176,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
       ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports, rules)))]
       : statusLines(withAgentNames(cluster, replicas), {
           remarks,
-          tables: [
-            volumeTable(onNamedAgents(cluster, volumes)),
-            routeTable(routes),
-            portTable(ports),
-            jobTable(jobs),
-          ],
+          tables: [volumeTable(named), routeTable(routes), portTable(ports), jobTable(jobs)],
           hasStorageFault: faults.length > 0,
         }),
     ok: isAllHealthy && faults.length === 0,
@@ -202,7 +199,7 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
   const lines =
     jobs.length === 0
       ? ["the cluster has no jobs"]
-      : [...jobTable(jobs), ...jobRemarks(jobs), ...leftRemarks(jobs)];
+      : [...jobTable(jobs), ...jobRemarks(cluster, jobs), ...leftRemarks(jobs)];
   return { lines: json ? [JSON.stringify(jobs)] : lines, ok: jobs.every(isJobHealthy) };
 }
 
@@ -213,12 +210,6 @@ async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Rep
     lines: json ? [JSON.stringify(usages)] : usageLines(usages),
     ok: replicas.every(isHealthy),
   };
-}
-
-/** The volumes of hosts of your own know their agents only by address. */
-function onNamedAgents(cluster: DeployedCluster, volumes: readonly SeenVolume[]): SeenVolume[] {
-  const names = shownNames(cluster);
-  return volumes.map((volume) => ({ ...volume, agent: names.get(volume.agent) ?? volume.agent }));
 }
 
 function withStates(
@@ -249,8 +240,8 @@ function withStates(
   };
 }
 
-function outdatedLines({ outdated, migration }: DeployedCluster): string[] {
+function outdatedLines({ name, outdated, migration }: DeployedCluster): string[] {
   if (outdated.length === 0 || migration) return [];
-  const machines = `${outdated.join(", ")} ${outdated.length === 1 ? "is" : "are"} out of date`;
+  const machines = `${outdated.map((tag) => nameInTag(name, tag)).join(", ")} ${outdated.length === 1 ? "is" : "are"} out of date`;
   return [`${machines}; for the reasons, run: npx ${COMMAND} renew --dry-run`];
 }

@@ -1,8 +1,8 @@
 import type { Laggard, MasterFaults } from "../../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
 import type { Answer } from "../../../client/cluster/launcher/masters";
-import { nodeNames } from "../../../client/cluster/nodes";
 import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
@@ -37,7 +37,6 @@ export async function machineRemarks(
   const ofLauncher = replicas?.some((one) => one.launcher_down) ? [LAUNCHER_DOWN] : [];
   // we know nothing about machines that a program describes in its own outputs
   if (cluster.name === undefined) return ofLauncher;
-  const names = nodeNames(cluster);
   const { masters, agents, volumes = [] } = cluster;
   const hosts = [...masters, ...agents.slice(0, ASKED_AGENTS), ...volumes.map(({ host }) => host)];
   const [runs, faults] = await Promise.all([
@@ -45,7 +44,7 @@ export async function machineRemarks(
     mastersOf(cluster).each("faults", {}),
   ]);
   const remarks = runs.flatMap((run) => {
-    const name = names.get(run.host) ?? run.host;
+    const name = machineName(cluster, run.host);
     if (run.status === SSH_COULD_NOT_CONNECT)
       // Mesos reports lost agents
       return masters.includes(run.host) && !isOutage ? [silentMaster(name, run, masters.length)] : [];
@@ -56,7 +55,9 @@ export async function machineRemarks(
     return [
       ...diskRemarks(name, run, covered),
       ...unitRemarks(name, downUnits(run)),
-      ...faults.filter(({ host }) => host === run.host).flatMap((answer) => faultRemarks(name, answer)),
+      ...faults
+        .filter(({ host }) => host === run.host)
+        .flatMap((answer) => faultRemarks(cluster, name, answer)),
     ];
   });
   return runs.some((run) => downUnits(run).includes("mesos-launcher"))
@@ -87,15 +88,16 @@ function unitRemarks(name: string, units: readonly string[]): string[] {
   return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];
 }
 
-function faultRemarks(name: string, { result, error }: Answer<MasterFaults>): string[] {
+function faultRemarks(
+  cluster: DeployedCluster,
+  name: string,
+  { result, error }: Answer<MasterFaults>,
+): string[] {
   // A launcher cannot report its own program.
   if (error !== undefined)
     return error.code === "failed" ? [`${name}: ${error.message.split("\n").at(-1)}`] : [];
-  return [
-    ...behindRemarks(result.behind),
-    ...formatRemarks(result.behind),
-    ...damageRemarks(name, result.damaged),
-  ];
+  const behind = result.behind.map((one) => ({ ...one, address: machineName(cluster, one.address) }));
+  return [...behindRemarks(behind), ...formatRemarks(behind), ...damageRemarks(name, result.damaged)];
 }
 
 function behindRemarks(behind: readonly Laggard[]): string[] {
@@ -103,7 +105,7 @@ function behindRemarks(behind: readonly Laggard[]): string[] {
   const { address, unit } = silent[0] ?? {};
   if (address === undefined) return [];
   const count = new Set(silent.map((one) => one.address)).size;
-  const who = count === 1 ? `the agent ${address} does` : `${count} agents, such as ${address}, do`;
+  const who = count === 1 ? `${address} does` : `${count} agents, such as ${address}, do`;
   return [
     `${who} not follow changes, and may send connections to replicas that have ended; ` +
       `to see why, run there: sudo journalctl -n 50 -u ${unit}`,

@@ -1,7 +1,7 @@
 import type { TaskUsage } from "../../../machines/protocol/requests/status";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { askAny } from "../../../client/cluster/launcher";
-import { namesByAddress } from "../../../client/cluster/nodes";
 import { replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { progress } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
@@ -25,7 +25,7 @@ export async function askUsage(
   const { tasks, silent } = await askAny(cluster, "usage", {});
   for (const address of silent)
     progress(
-      `the tasks of ${namesByAddress(cluster).get(address) ?? address} could not be measured: its Mesos agent does not answer`,
+      `the tasks of ${machineName(cluster, address)} could not be measured: its Mesos agent does not answer`,
     );
   return usageOf(replicas, tasks);
 }

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { isInScope } from "../../../client/cluster/environment-scope";
 import { askAny, mastersOf } from "../../../client/cluster/launcher";
 import { newSignature } from "../../../client/cluster/releases/checkout";
@@ -227,7 +228,9 @@ async function change(
   if (names.length > 0)
     await recordChange(deployed, { action: "maintenance", names, detail: options.end ? "off" : "on", by });
   if (late.length === 0) return;
-  warn(`these routers have not confirmed it yet: ${late.join(", ")}; see npx ${COMMAND} status`);
+  warn(
+    `these routers have not confirmed it yet: ${late.map((one) => machineName(deployed, one)).join(", ")}; see npx ${COMMAND} status`,
+  );
   process.exitCode = 1;
 }
 

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { Measured, Request, Stored } from "../../../machines/agent/stored-data/messages";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
-import { shownNames } from "../../../client/cluster/nodes";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
 import { readProject } from "../../../client/stacks/stack-files";
@@ -25,11 +25,10 @@ export interface Inventory {
 
 export async function takeInventory(cluster: DeployedCluster): Promise<Inventory> {
   const claims = await askClaims(cluster);
-  const names = shownNames(cluster);
   const hosts = new Set([...cluster.agents, ...(cluster.volumes ?? []).map(({ host }) => host)]);
   const answers = await Promise.all(
     [...hosts].map(async (host): Promise<{ found: Found[]; problem?: string }> => {
-      const agent = names.get(host) ?? host;
+      const agent = machineName(cluster, host);
       try {
         return { found: (await askAgent(cluster, host, claims)).map((one) => ({ ...one, agent, host })) };
       } catch (error) {
@@ -67,7 +66,7 @@ async function askClaims(cluster: DeployedCluster): Promise<Claims> {
   const silent = answers.find(({ error }) => error && error.code !== "no-launcher");
   const damaged = answers.flatMap(({ result }) => result?.damaged ?? []);
   const doubts = [
-    silent && `${shownNames(cluster).get(silent.host)} does not list its services: ${silent.error?.message}`,
+    silent && `${machineName(cluster, silent.host)} does not list its services: ${silent.error?.message}`,
     damaged[0] && `the definition of ${damaged[0]} is damaged; run: npx ${COMMAND} deploy --repair`,
   ];
   return {

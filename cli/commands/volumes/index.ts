@@ -4,6 +4,7 @@ import { cluster } from "../../../client/cluster/chosen-cluster";
 import { isInScope } from "../../../client/cluster/environment-scope";
 import { PRODUCTION } from "../../../lib/contracts/environment-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { numberedNames } from "../../../client/cluster/machine-names";
 import { recordChange } from "../../../client/cluster/releases/record";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { printable, textTable } from "../../../client/terminal/text";
@@ -55,7 +56,15 @@ async function volumes(names: readonly string[], options: Options): Promise<void
   const { data, problems } = ofEnvironment(deployed, inventory);
   problems.map(printable).forEach(warn);
   const listed = names.length === 0 ? data : named(data, names, (one) => [one.name, basename(one.home)]);
-  print(options.json ? JSON.stringify(listed.map(jsonOf), null, 2) : listLines(listed).join("\n"));
+  print(
+    options.json
+      ? JSON.stringify(
+          listed.map((one) => jsonOf(deployed, one)),
+          null,
+          2,
+        )
+      : listLines(listed).join("\n"),
+  );
   if (problems.length > 0) process.exitCode = 1;
 }
 
@@ -147,6 +156,11 @@ function totalOf(data: readonly Judged[]): string {
   return sizeText(data.reduce((sum, { bytes }) => sum + bytes, 0));
 }
 
-function jsonOf({ name, kind, agent, path, bytes, usedBy, isUnused, remark }: Judged): object {
+/** In JSON, an agent of a group has its number in the whole cluster. */
+function jsonOf(
+  deployed: DeployedCluster,
+  { name, kind, host, path, bytes, usedBy, isUnused, remark }: Judged,
+): object {
+  const agent = deployed.ownLogins?.get(host)?.name ?? numberedNames(deployed).get(host) ?? host;
   return { name, kind, agent, path, bytes, usedBy, isUnused, remark };
 }

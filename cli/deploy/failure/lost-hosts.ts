@@ -1,7 +1,7 @@
 /** Recognizes the failures that a lost or reinstalled host of your own causes. */
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
+import { machineName, numberedNames } from "../../../client/cluster/machine-names";
 import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
-import { nodeNames } from "../../../client/cluster/nodes";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { askVolumes } from "../../../client/cluster/volumes/volume-states";
@@ -47,13 +47,13 @@ export async function withLosses(
     if (![output.key_file, ...[...output.masters, ...output.agents].map(({ host }) => host)].every(Boolean))
       continue;
     const cluster = await withKeyAgents(clusterOf(output, planned.folder, outputs));
-    const hosts = [...nodeNames(cluster)].flatMap(([host, name]) =>
+    const hosts = [...numberedNames(cluster)].flatMap(([host, name]) =>
       kept.some((one) => one.cluster === output.name && one.name === name) ? host : [],
     );
     const blank = (await askHostKinds(cluster, hosts)).filter(({ kind }) => kind === "blank");
     if (blank.length > 0)
       return new Error(
-        `the stack ${planned.name} has failed, because the cluster's files are missing on ${blank.map(({ host }) => host).join(", ")}\n\n` +
+        `the stack ${planned.name} has failed, because the cluster's files are missing on ${blank.map(({ host }) => machineName(cluster, host)).join(", ")}\n\n` +
           `Next:\n  ${INSTEAD.recover}`,
       );
     const volumes = await askVolumes(

@@ -68,12 +68,15 @@ export function scriptCause(
       role === undefined ? roles.pathOf(address) : `${role.kind === "image" ? "image " : ""}${role.name}`,
     ],
     ...(failure && "service" in failure
-      ? { text: failure.reason, details: [...failure.details, ...aftermath] }
+      ? {
+          text: roles.withNames(failure.reason),
+          details: [...failure.details, ...aftermath].map((line) => roles.withNames(line)),
+        }
       : {
           text: step === undefined ? "its script has failed" : `failed while ${step}`,
           details: failure && "job" in failure ? jobOutput(failure.job, events) : details,
         }),
-    next: (role === undefined || isRemoval || isUnfit ? [] : commandsFor(role, events)).map(
+    next: (role === undefined || isRemoval || isUnfit ? [] : commandsFor(roles, role, events)).map(
       (command) => `npx ${COMMAND}${cluster} ${command}`,
     ),
     isScript: true,
@@ -118,10 +121,11 @@ function endOf(lines: readonly string[], detail: readonly string[]): { exitCode:
   };
 }
 
-function commandsFor({ kind, name }: Role, events: readonly StepEvent[]): string[] {
+function commandsFor(roles: Roles, { kind, name, cluster }: Role, events: readonly StepEvent[]): string[] {
   const ofTask = commandsAfter(events, !process.env[SIMULATED_VARIABLE]);
   if (ofTask.length > 0 || kind === "service" || kind === "job") return ofTask;
-  // ssh knows the agents of a group only by their number in the whole cluster
-  if (kind === "image" || kind === "upload" || /^agent-\w+-\d+$/.test(name)) return [];
-  return [`ssh ${kind === "cluster" ? "master-1" : shellWord(name)} sudo /opt/cdktf-mesos/bin/node-status`];
+  if (kind === "image" || kind === "upload") return [];
+  return [
+    `ssh ${shellWord(kind === "cluster" ? roles.firstMasterOf(cluster) : name)} sudo /opt/cdktf-mesos/bin/node-status`,
+  ];
 }

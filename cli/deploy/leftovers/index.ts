@@ -1,6 +1,7 @@
 /** Asks a cluster for the leftovers of a stack, and removes them with the requests that the provisioners send. */
 import { asRoot } from "../../../client/cluster/as-root";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName, machinesIn } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { resultsOf } from "../../../client/cluster/launcher/masters";
 import type { ClusterOutput } from "../../../client/cluster/outputs/cluster-outputs";
@@ -85,7 +86,7 @@ export async function leftAtDestroy(
         `the lost state of ${planned.name} may also have had disks and other resources on AWS, which stay. ` +
           'See "Remove a cluster whose state is lost" in docs/operations.md',
       );
-    removals.push({ lines: leftoverLines(planned.name, left), run: () => removeAll(cluster, left) });
+    removals.push({ lines: leftoverLines(cluster, planned.name, left), run: () => removeAll(cluster, left) });
   }
   return removals;
 }
@@ -116,7 +117,7 @@ export async function leftAtDeploy(
         progress(`removed ${task}`);
       }
     };
-    removals.push({ lines: leftoverLines(planned.name, left), run });
+    removals.push({ lines: leftoverLines(machinesIn(output), planned.name, left), run });
   }
   return removals;
 }
@@ -156,7 +157,9 @@ async function taskClaims(cluster: DeployedCluster): Promise<Claims["tasks"]> {
   if (answers.some(({ error }) => error?.code === "bad-request"))
     return claimsIn(resultsOf(await masters.each("declarations", {})).flat());
   if (answers.every(({ error }) => error !== undefined && error.code !== "no-launcher"))
-    throw new Error(answers.map(({ host, error }) => `${host}: ${error?.message}`).join("; "));
+    throw new Error(
+      answers.map(({ host, error }) => `${machineName(cluster, host)}: ${error?.message}`).join("; "),
+    );
   return resultsOf(answers).flat();
 }
 
@@ -178,7 +181,8 @@ async function removeAll(cluster: DeployedCluster, { owners, tasks, volumes }: L
   for (const owner of owners) {
     const answers = await mastersOf(cluster).each("uninstall-launcher", { owner, declared: [] });
     const failed = answers.find(({ error }) => error !== undefined && error.code !== "no-launcher");
-    if (failed !== undefined) throw new Error(`${failed.host}: ${failed.error?.message}; destroy again`);
+    if (failed !== undefined)
+      throw new Error(`${machineName(cluster, failed.host)}: ${failed.error?.message}; destroy again`);
   }
   for (const [name] of tasks) progress(`removed ${name}`);
   for (const { host, record, ...volume } of volumes) {
@@ -189,7 +193,10 @@ async function removeAll(cluster: DeployedCluster, { owners, tasks, volumes }: L
     );
     if (status === EXIT_CODES.takenVolume)
       progress(`${volume.folder} stays, because another stack has taken it over`);
-    else if (status !== 0) throw new Error(`${host}: ${stderr}; destroy again`);
-    else progress(`${volume.fate === "delete" ? "deleted" : "kept"} the data in ${volume.folder} on ${host}`);
+    else if (status !== 0) throw new Error(`${machineName(cluster, host)}: ${stderr}; destroy again`);
+    else
+      progress(
+        `${volume.fate === "delete" ? "deleted" : "kept"} the data in ${volume.folder} on ${machineName(cluster, host)}`,
+      );
   }
 }

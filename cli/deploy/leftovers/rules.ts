@@ -7,6 +7,7 @@ import { type Claim, isNamesake, statesOf, type VolumeClaim } from "../../../lib
 import type { Owner } from "../../../lib/contracts/owner";
 import { type Change, inputOf, stopsTasks } from "../summary/changes";
 import { stoppedBy } from "../summary/tasks";
+import { type ClusterMachines, machineName } from "../../../client/cluster/machine-names";
 
 /** The claims of all stacks on a cluster. */
 export interface Claims {
@@ -102,13 +103,13 @@ export function leftoversToDestroy(stack: Belongings, claims: Claims, isForced: 
 }
 
 /** The part of a plan that lists them. */
-export function leftoverLines(stack: string, { tasks, volumes }: Claims): string[] {
+export function leftoverLines(cluster: ClusterMachines, stack: string, { tasks, volumes }: Claims): string[] {
   const lines = [
     ...tasks.map(([name, { kind }]) => `remove  ${kind} ${name}`),
     ...volumes.map(({ folder, host, fate }) =>
       fate === "delete"
-        ? `DELETE  volume ${posix.basename(folder)} on ${host}, with its data`
-        : `remove  volume ${posix.basename(folder)} on ${host}; its data stays in ${folder}`,
+        ? `DELETE  volume ${posix.basename(folder)} on ${machineName(cluster, host)}, with its data`
+        : `remove  volume ${posix.basename(folder)} on ${machineName(cluster, host)}; its data stays in ${folder}`,
     ),
   ];
   if (lines.length === 0) return [];

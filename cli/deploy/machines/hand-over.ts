@@ -6,6 +6,7 @@ import { writeWhole } from "../../../client/system/write-whole";
 import { HAND_OVER_FOLDER, type HandOver } from "../../../machines/protocol/hand-over-format";
 import { SAVED_RECORDS_MS, savedRecordsFile } from "../../../lib/contracts/saved-records";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
@@ -107,7 +108,7 @@ async function sendRecords(cluster: DeployedCluster, records: readonly HandOver[
     const { status, stderr } = await onHost(cluster, host, `sudo sh -ec ${shellWord(RECEIVE)}`, { input });
     if (status !== 0)
       throw new Error(
-        `the master ${host} has not taken the records of the services and jobs: ${stderr}; run npx ${COMMAND} replace again`,
+        `${machineName(cluster, host)} has not taken the records of the services and jobs: ${stderr}; run npx ${COMMAND} replace again`,
       );
   }
   // The name of a task has no dot, unlike that of any other record.

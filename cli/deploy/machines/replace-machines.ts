@@ -22,11 +22,11 @@ export async function replaceMachines(
   acceptLoss = false,
 ): Promise<void> {
   const cluster = await project.cluster();
-  const names = machines.map(({ name }) => name);
-  await refuseLostBackups(cluster, names);
+  const tags = machines.map(({ tag }) => tag);
+  await refuseLostBackups(cluster, tags);
   // Only its own stack attaches a disk to the new machine.
   const withDisks = cluster.volumes
-    ?.filter(({ machine = "" }) => names.includes(machine))
+    ?.filter(({ machine = "" }) => tags.includes(machine))
     .map((one) => one.stack);
   const services = (machines.some(isMaster) || withDisks?.some(Boolean) ? otherStacks(project) : []).filter(
     (one) => withDisks?.includes(one.name) || (machines.some(isMaster) && mayUse(one, cluster)),
@@ -38,7 +38,7 @@ export async function replaceMachines(
   const losesAllMasters = machines.filter(isMaster).length >= cluster.masters.length;
   await carryFolders({
     cluster: project.cluster,
-    machines: names,
+    machines: tags,
     acceptLoss,
     replace: (folders, before) =>
       stack.replace(machines, folders, losesAllMasters ? () => saveRecords(cluster, before) : before),
@@ -46,7 +46,7 @@ export async function replaceMachines(
   const handOver = losesAllMasters ? passSavedRecords : copyRecords;
   const kept = machines.some(isMaster) ? await handOver(await project.cluster()) : [];
   await stack.deployTasks(kept);
-  await recordChange(await project.cluster(), { action: "replace", detail: names.join(" ") });
+  await recordChange(await project.cluster(), { action: "replace", detail: tags.join(" ") });
   for (const other of services) await applyKeepingMachines(other, {}, { ...ALREADY_CHECKED, kept });
 }
 

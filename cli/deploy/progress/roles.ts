@@ -11,7 +11,14 @@ import {
   stepsIn,
   type Template,
 } from "../../../client/stacks/template";
-import { tagOf, type Values } from "../../../client/terraform/plan";
+import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
+import { outputsOf, type Plan, tagOf, type Values } from "../../../client/terraform/plan";
+import {
+  type ClusterMachines,
+  machineName,
+  machinesIn,
+  withMachineNames,
+} from "../../../client/cluster/machine-names";
 
 /** The kinds of things that have a line of progress, in the order of these lines. */
 export const KINDS = ["master", "agent", "cluster", "image", "upload", "service", "job"] as const;
@@ -77,16 +84,22 @@ export class Roles {
   private readonly paths: ReadonlyMap<string, string>;
   private readonly scripts = new Map<string, Role>();
   private readonly alsoMasters: ReadonlyMap<string, string>;
-  private readonly clusters: readonly { prefix: string; name: string; hasHosts: boolean }[];
+  private readonly clusters: readonly Cluster[];
 
-  constructor(template: Template) {
+  /** @param plan knows the addresses that AWS has given to agents */
+  constructor(template: Template, plan?: Plan) {
     this.paths = constructPaths(template);
     this.alsoMasters = mastersAmongAgents(template, this.paths);
     const paths = new Set(this.paths.values());
     const summaries = clusterSummaries(template);
     this.clusters = summaries.map(([path, { name }]) => {
       const prefix = `${path.slice(path.indexOf("/") + 1)}/`;
-      return { prefix, name, hasHosts: paths.has(`${prefix}AgentRemoval`) };
+      return {
+        prefix,
+        name,
+        hasHosts: paths.has(`${prefix}AgentRemoval`),
+        ...machinesOf(name, template, plan),
+      };
     });
     for (const { address, args } of allResourcesOf(template)) {
       const role = scriptRole(args);
@@ -133,8 +146,63 @@ export class Roles {
       cluster.hasHosts,
     );
     const master = this.alsoMasters.get(`${cluster.prefix}${role?.name}/Node`);
-    return role && { ...role, ...(master && machine(master, true)), cluster: cluster.name };
+    if (role === undefined) return undefined;
+    const { kind, name } = master ? machine(master, true) : role;
+    const host = cluster.hasHosts ? cluster.hosts.get(`${kind} ${name}`) : undefined;
+    return {
+      ...role,
+      kind,
+      name: host === undefined ? name : machineName(cluster.machines, host),
+      cluster: cluster.name,
+    };
   }
+
+  /** The name of the first master of a cluster. */
+  public firstMasterOf(cluster: string | undefined): string {
+    const { machines } = this.clusters.find(({ name }) => name === cluster) ?? {};
+    return machines?.masters[0] === undefined ? "master-1" : machineName(machines, machines.masters[0]);
+  }
+
+  /** A message of a provisioner with the names of machines. Several clusters may have the same addresses, so those stay. */
+  public withNames(text: string): string {
+    const [only, other] = this.clusters;
+    return only === undefined || other !== undefined ? text : withMachineNames(only.machines, text);
+  }
+}
+
+interface Cluster {
+  /** The path of its construct in the stack, with a slash. */
+  readonly prefix: string;
+  readonly name: string;
+  readonly hasHosts: boolean;
+  /** A host may be an expression. */
+  readonly machines: ClusterMachines;
+  /** Hosts of your own, by the kind and name that `machine` finds in the ids of their constructs. */
+  readonly hosts: ReadonlyMap<string, string>;
+}
+
+function machinesOf(cluster: string, template: Template, plan?: Plan): Pick<Cluster, "machines" | "hosts"> {
+  const [declared, planned] = [template.output ?? {}, outputsOf(plan, "after")].map((outputs) =>
+    ownOutputs(outputs).find(({ name }) => name === cluster),
+  );
+  // The lists of an imported cluster may be expressions as a whole.
+  if (
+    declared === undefined ||
+    ![declared.masters, declared.agents, declared.node_addresses].every(Array.isArray)
+  )
+    return { machines: { masters: [], agents: [] }, hosts: new Map() };
+  const machines = machinesIn({
+    ...declared,
+    node_addresses: planned?.node_addresses ?? declared.node_addresses,
+  });
+  const agents = declared.agents.map(({ host, name = host }, index) =>
+    name.includes("${") ? `agent-${index + 1}` : name,
+  );
+  const hosts = new Map([
+    ...machines.masters.map((host, index) => [`master master-${index + 1}`, host] as const),
+    ...machines.agents.map((host, index) => [`agent ${agents[index]}`, host] as const),
+  ]);
+  return { machines, hosts };
 }
 
 /** Ids like `Master1` of the hosts with both roles, by the path of the empty resource that each has under its name as an agent. */

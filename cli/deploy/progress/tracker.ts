@@ -81,7 +81,7 @@ export class Tracker {
     private readonly listener: Pick<View, "changed" | "tell">,
     private readonly now: () => number,
   ) {
-    this.roles = new Roles(template);
+    this.roles = new Roles(template, plan);
     const moving = movingAway({ template, plan });
     for (const { address, change } of plan?.resource_changes ?? []) {
       const found = this.roles.of(address, change.before);
@@ -161,7 +161,7 @@ export class Tracker {
 
   private read(address: string, { text, isRoutine, step, failure, result }: StepEvent): void {
     const { subject } = this.running.get(address) ?? {};
-    const message = isRoutine ? undefined : text;
+    const message = isRoutine ? undefined : text && this.roles.withNames(text);
     if (subject !== undefined && result !== undefined) subject.result = result;
     if (message !== undefined)
       this.tell(address, subject?.role === undefined ? undefined : subject.row.name, message);

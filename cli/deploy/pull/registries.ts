@@ -2,6 +2,7 @@
 import { ASK_REGISTRIES, type Found, type TagAnswer } from "../../../lib/contracts/image-manifest";
 import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/contracts/image-name";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { machineName } from "../../../client/cluster/machine-names";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { SIMULATED_VARIABLE } from "../../../client/terraform/aws-environment";
@@ -32,7 +33,7 @@ export async function askRegistries(
     );
     if (answers.size === 0 && tries > 0) continue;
     if (answers.size > 0) tries++;
-    const problem = `the agent ${agent} cannot ask the registry: ${run?.stderr}`;
+    const problem = `${machineName(cluster, agent)} cannot ask the registry: ${run?.stderr}`;
     for (const tag of open) found.set(tag, checked(answers.get(manifestUrl(tag)) ?? { problem }));
   }
   return found;

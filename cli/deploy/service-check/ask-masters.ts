@@ -1,11 +1,11 @@
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import type { ListedPin } from "../../../machines/protocol/pin-format";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { withAgentNames } from "../../../client/cluster/nodes";
+import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { HAS_LAUNCHER } from "../../../client/cluster/launcher/entry-point";
-import type { Masters } from "../../../client/cluster/launcher/masters";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
-import { shownNames } from "../../../client/cluster/nodes";
 import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { onHost } from "../../../client/cluster/ssh/run";
 import type { Declaration } from "../summary/declarations";
@@ -25,15 +25,15 @@ export interface MasterAnswer {
 
 /** Fetches the desired and the observed state from all masters, in one session each. It changes nothing there. */
 export function askWhatRuns(cluster: DeployedCluster): Promise<MasterAnswer[]> {
-  const names = shownNames(cluster);
   const ask = async (host: string) => ({
-    name: names.get(host) ?? host,
-    ...(await answerOf(mastersOf(cluster), host).catch((error: LauncherError) => faultOf(cluster, error))),
+    name: machineName(cluster, host),
+    ...(await answerOf(cluster, host).catch((error: LauncherError) => faultOf(cluster, error))),
   });
   return Promise.all(cluster.masters.map(ask));
 }
 
-async function answerOf({ on }: Masters, host: string): Promise<Omit<MasterAnswer, "name">> {
+async function answerOf(cluster: DeployedCluster, host: string): Promise<Omit<MasterAnswer, "name">> {
+  const { on } = mastersOf(cluster);
   const [replicas, declarations] = await Promise.all([
     on(host, "status", { mustAnswer: true }),
     on(host, "declarations", {}).catch(() => undefined),
@@ -41,7 +41,7 @@ async function answerOf({ on }: Masters, host: string): Promise<Omit<MasterAnswe
   // Only a definition with another image than the declared one can have a tag that was rolled back.
   const hasOtherImage = declarations?.some(({ image, spec }) => image !== spec?.image);
   const pins = hasOtherImage ? await on(host, "pins", {}).catch(() => undefined) : undefined;
-  return { replicas, declarations, pins };
+  return { replicas: withAgentNames(cluster, replicas), declarations, pins };
 }
 
 async function faultOf(

@@ -111,7 +111,9 @@ export function compare(old: TaskVersion, now: TaskVersion, redaction: Redaction
   if (host !== undefined && now.job) return { differs: "no", reasons };
   return {
     differs: "yes",
-    reasons: [host ? `follows its volume to ${host}` : "only the order or format of its properties changes"],
+    reasons: [
+      host ? "follows its volume to another agent" : "only the order or format of its properties changes",
+    ],
   };
 }
 

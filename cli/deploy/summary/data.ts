@@ -60,7 +60,9 @@ export function containerData(services: readonly ServiceChange[], machines: read
     (one) => (!isMaster(one) || one.runsTasks) && (isWiped(one) || one.action === "resize"),
   );
   const files = [...new Set(agents.map(({ cluster }) => cluster))].map((cluster): DataItem => {
-    const names = nameList(agents.filter((one) => one.cluster === cluster).map(({ name }) => name));
+    const names = nameList(
+      agents.filter((one) => one.cluster === cluster).map(({ name, ownName = name }) => ownName),
+    );
     return {
       name: "task files",
       cluster,

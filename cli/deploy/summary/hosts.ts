@@ -1,9 +1,10 @@
 /** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/cluster/hosts/host-removal.ts`. */
+import { storedMachines } from "../../../lib/contracts/provisioner-access";
 import type { Values } from "../../../client/terraform/plan";
 import { type Change, inputOf, triggersOf } from "./changes";
 import type { Candidate, MachineAction } from "./summary";
 
-type Host = Candidate<MachineAction> & { readonly runsTasks?: boolean };
+type Host = Candidate<MachineAction> & { readonly runsTasks?: boolean; readonly declaredAs: string };
 
 const REMOVAL = /^terraform_data\.(?:[\w-]+_)?(?:Master(\d+)|Agent)Removal_[0-9A-F]{8}(?:\[|$)/;
 
@@ -26,8 +27,11 @@ export function hostsOf(changes: readonly Change[]): Host[] {
     const name = match[1] === undefined ? (names.get(id) ?? String(planned.index)) : `master-${match[1]}`;
     const setUp = named.get(removal.name.replace(/(?:AgentRemoval\["(.*)"\]|Removal)$/, "$1/Node"));
     const addresses = setUp?.action === undefined ? [] : [setUp.address];
+    const [{ host = "", name: given = "" } = {}] = storedMachines(inputOf(after ?? before).hosts ?? "");
     return {
       name,
+      ...(given && given !== host && { ownName: given }),
+      declaredAs: given || host,
       cluster,
       ...effectOf(removal, setUp),
       runsTasks: setUp !== undefined && triggersOf(setUp)[0].agent !== undefined,

@@ -43,7 +43,7 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const host = newVolumeHost(declaration?.spec ?? recordedSpecs(job.old)[0], job.spec);
   const moves = [
     ...arrival(declaration, tasks.teardownOf(name, resource.cluster)),
-    ...(host === undefined ? [] : [`follows its volume to ${host}`]),
+    ...(host === undefined ? [] : ["follows its volume to another agent"]),
   ];
   const [before, after] = triggersOf(resource);
   const startNote = before.unstarted

@@ -11,6 +11,8 @@ import type { Candidate, MachineAction } from "./summary";
 export interface Machine extends Candidate<MachineAction> {
   /** Set for a master that is an agent too. */
   readonly runsTasks?: boolean;
+  /** The name or address by which volumes refer to a host of your own. */
+  readonly declaredAs?: string;
 }
 
 type Effect = Pick<Machine, "action" | "detail">;

@@ -56,6 +56,8 @@ export interface Pull extends Pick<Item, "name" | "cluster"> {
 /** Something that a plan changes. */
 export interface Item<Action extends string = string> {
   readonly name: string;
+  /** The `name` that the program gives to a host of your own. People read it instead of the name above. */
+  readonly ownName?: string;
   /** Name of its cluster; absent if it has none, or the plan does not show it. */
   readonly cluster?: string;
   readonly action: Action;
@@ -115,7 +117,7 @@ export type Candidate<Action> = Omit<Item, "action"> & { readonly action?: Actio
 
 /** The items for those that change. */
 export function changing<Action extends string>(all: readonly Candidate<Action>[]): Item<Action>[] {
-  return all.flatMap(({ name, cluster, action, detail, addresses }) =>
-    action ? { name, cluster, action, detail, addresses } : [],
+  return all.flatMap(({ name, ownName, cluster, action, detail, addresses }) =>
+    action ? { name, ...(ownName && { ownName }), cluster, action, detail, addresses } : [],
   );
 }

@@ -100,9 +100,9 @@ function itemRows(section: string, items: readonly Item[], withCluster: boolean)
     const word = WORDS[`${section} ${action}`] ?? action.replace("-", " ");
     const shown = same
       .slice(0, MOST_LINES)
-      .map(({ name, cluster, detail }) => [
+      .map(({ name, ownName = name, cluster, detail }) => [
         word,
-        withCluster && cluster ? `${cluster}/${name}` : name,
+        withCluster && cluster ? `${cluster}/${ownName}` : ownName,
         detail,
       ]);
     const rest = same.length - shown.length;

@@ -1,5 +1,5 @@
 import { CLUSTER_TAG, VOLUME_TAG } from "../../../lib/contracts/aws-tags";
-import { tagOf } from "../../../client/terraform/plan";
+import { tagOf, type Values } from "../../../client/terraform/plan";
 import { type Change, inputOf, isDeleted } from "./changes";
 import { isContacted } from "./hosts";
 import type { Machine } from "./machines";
@@ -38,12 +38,23 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
   return [...new Set([...removals.keys(), ...disks.keys()])].sort().map((key) => {
     const [cluster = "", name = ""] = key.split("/");
     const [disk, removal] = [disks.get(key), removals.get(key)];
-    const host = inputOf(removal?.before).resource?.split("@")[1] ?? "its agent";
+    const agentOf = (values: Values | undefined) => {
+      const declared = inputOf(values).resource?.split("@")[1];
+      const own =
+        declared === undefined
+          ? undefined
+          : machines.find((one) => one.cluster === cluster && one.declaredAs === declared);
+      return { declared, name: own?.ownName ?? own?.name ?? declared };
+    };
+    const [from, to] = [agentOf(removal?.before), agentOf(removal?.after)];
+    const host = from.name ?? "its agent";
     const machine = machines.find((one) => one.cluster === cluster && one.name === host && isOnAws(one));
     // A machine that is created was lost.
     const isNew = machine?.action === "replace" || machine?.action === "create";
     let effect = disk ? diskEffect(disk, host, isNew) : folderEffect(removal as Change, host, machine, isNew);
-    effect = moveEffect(removal, host) ?? effect;
+    // Only a plan of `move-volume` gives a volume another agent.
+    if (to.declared !== undefined && to.declared !== from.declared)
+      effect = { action: "move", detail: `from ${host} to ${to.name}` };
     const addresses = [disk, removal].flatMap((one) =>
       one !== undefined && isDeleted(one) ? one.address : [],
     );
@@ -52,12 +63,6 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
     const isInterrupted = removal?.after !== undefined && (isNew || machine?.action === "resize");
     return { name, cluster, ...effect, addresses, host, isInterrupted };
   });
-}
-
-/** Only a plan of `move-volume` gives a volume another agent. */
-function moveEffect(removal: Change | undefined, host: string): Effect | undefined {
-  const next = inputOf(removal?.after).resource?.split("@")[1] ?? host;
-  return next === host ? undefined : { action: "move", detail: `from ${host} to ${next}` };
 }
 
 function isOnAws({ addresses }: Machine): boolean {

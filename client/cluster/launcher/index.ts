@@ -1,6 +1,7 @@
 /** The launchers of a cluster, as commands use them. */
 import type { ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
 import type { DeployedCluster } from "../deployed-cluster";
+import { machineName } from "../machine-names";
 import { oldFormats } from "../old-formats";
 import { missingProgram } from "../ssh/run";
 import { type Ask, Masters } from "./masters";
@@ -19,7 +20,9 @@ export function mastersOf(cluster: DeployedCluster, { isDetached = false } = {})
   const key = JSON.stringify({ ...cluster, volumes: undefined, isDetached }, (_name, value: unknown) =>
     value instanceof Map ? [...value] : value,
   );
-  const masters = known.get(key) ?? new Masters(cluster.masters, sender(cluster, isDetached));
+  const masters =
+    known.get(key) ??
+    new Masters(cluster.masters, sender(cluster, isDetached), (host) => machineName(cluster, host));
   known.set(key, masters);
   return masters;
 }
@@ -78,6 +81,6 @@ export async function askEach<Name extends "images" | "pins">(
     one.error === undefined ? [one.result] : one.error.code === "no-launcher" ? [withoutLauncher] : [],
   );
   if (results.length > 0) return results;
-  const errors = answers.map(({ host, error }) => `${host}: ${error?.message}`);
+  const errors = answers.map(({ host, error }) => `${machineName(cluster, host)}: ${error?.message}`);
   throw new Error(`no master could be queried: ${errors.join("; ")}`);
 }

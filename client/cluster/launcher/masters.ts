@@ -10,6 +10,8 @@ export type Answer<Result> =
   | { readonly host: string; readonly result: Result; readonly error?: undefined }
   | { readonly host: string; readonly result?: undefined; readonly error: LauncherError };
 
+type NameOf = (host: string) => string;
+
 export type Call<Name extends RequestName> = [
   request: Name,
   params: ParamsOf<Name>,
@@ -24,6 +26,8 @@ export class Masters {
   constructor(
     public readonly hosts: readonly string[],
     public readonly on: Ask,
+    /** Gives the name of a host, for messages. */
+    public readonly nameOf: NameOf = (host) => host,
   ) {}
 
   /**
@@ -39,7 +43,7 @@ export class Masters {
       errors.push(answer.error);
       if (!answer.error.isMissed) break;
     }
-    throw joined(errors, this.hasChanged);
+    throw joined(errors, this.nameOf, this.hasChanged);
   }
 
   /** Sends to all masters at once, and returns the result or the error of each. */
@@ -48,14 +52,14 @@ export class Masters {
   }
 
   /**
-   * Sends to all masters at once, and returns the results, and the masters that could not be reached.
+   * Sends to all masters at once, and returns the results, and the names of the masters that could not be reached.
    *
    * @throws LauncherError if none could be reached, or the request has failed on one
    */
   public async all<Name extends RequestName>(
     ...call: Call<Name>
   ): Promise<{ results: ResultOf<Name>[]; missed: string[] }> {
-    const outcome = settled(await this.each(...call));
+    const outcome = settled(await this.each(...call), this.nameOf);
     this.hasChanged = true;
     return outcome;
   }
@@ -76,7 +80,7 @@ export class Masters {
 
   /** Some of the masters, in this order. They keep their sessions. */
   public only(hosts: readonly string[]): Masters {
-    return new Masters(hosts, this.on);
+    return new Masters(hosts, this.on, this.nameOf);
   }
 
   /** Sends to one master, and returns its result or its error. */
@@ -94,23 +98,26 @@ export class Masters {
 }
 
 /** The outcome of `all` for these responses. */
-export function settled<Result>(answers: readonly Answer<Result>[]): { results: Result[]; missed: string[] } {
+export function settled<Result>(
+  answers: readonly Answer<Result>[],
+  nameOf: NameOf,
+): { results: Result[]; missed: string[] } {
   const errors = answers.flatMap(({ error }) => error ?? []);
   const failures = errors.filter(({ isMissed }) => !isMissed);
-  if (failures.length > 0) throw joined(failures);
+  if (failures.length > 0) throw joined(failures, nameOf);
   const lost = errors.find(({ code }) => code === "lost");
   if (errors.length === answers.length && lost !== undefined) {
     const doubt = `the connection broke before the answer, so it is not known whether the change was made; to check, run: npx ${COMMAND} status`;
-    throw new LauncherError(lost.host, lost.code, `${lost.host}: ${lost.message}; ${doubt}`);
+    throw new LauncherError(lost.host, lost.code, `${nameOf(lost.host)}: ${lost.message}; ${doubt}`);
   }
-  if (errors.length === answers.length) throw joined(errors);
-  return { results: resultsOf(answers), missed: errors.map(({ host }) => host) };
+  if (errors.length === answers.length) throw joined(errors, nameOf);
+  return { results: resultsOf(answers), missed: errors.map(({ host }) => nameOf(host)) };
 }
 
-function joined(errors: readonly LauncherError[], hasChanged = false): LauncherError {
+function joined(errors: readonly LauncherError[], nameOf: NameOf, hasChanged = false): LauncherError {
   const last = errors.at(-1);
   if (last === undefined) return new LauncherError("", "unreachable", "the cluster has no master");
-  const text = errors.map(({ host, message }) => `${host}: ${message}`).join("; ");
+  const text = errors.map(({ host, message }) => `${nameOf(host)}: ${message}`).join("; ");
   const missed = hasChanged
     ? `the masters have accepted the change, but then the connection failed: ${text}; to check, run: npx ${COMMAND} status`
     : `no master could be queried: ${text}`;

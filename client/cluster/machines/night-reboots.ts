@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../deployed-cluster";
+import { machineName, withMachineNames } from "../machine-names";
 import { onEach, type RemoteRun } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
 
@@ -15,8 +16,12 @@ export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]>
   const run = await onFirstMaster(cluster, "status 2>&1");
   if (run === undefined) return [];
   if (run.status === SSH_COULD_NOT_CONNECT)
-    return ["master-1 does not answer; no machine reboots at night until it is back"];
-  return run.stdout.split("\n").filter((line) => line !== "");
+    return [
+      `${machineName(cluster, run.host)} does not answer; no machine reboots at night until it is back`,
+    ];
+  return withMachineNames(cluster, run.stdout)
+    .split("\n")
+    .filter((line) => line !== "");
 }
 
 /** Suspends the nightly reboots for half an hour, and waits for a machine that is being rebooted. */

@@ -3,13 +3,16 @@ import { CLUSTER_TAG, USER_DATA_TAG, userDataChecksum } from "../../../lib/contr
 import { blocksOf, metadataOf, type Template } from "../../stacks/template";
 import { userDataContent } from "../../stacks/user-data";
 import { isCombined, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
+import { nameInTag } from "../machine-names";
 
 /** A machine of a stack. */
 export interface NamedMachine {
   /** Its address in Terraform. */
   readonly address: string;
-  /** Its tag `Name`. */
+  /** Like `agent-1`. */
   readonly name: string;
+  /** Its tag `Name`, by which volumes refer to it. */
+  readonly tag: string;
 }
 
 /** A machine that differs from what its stack declares. */
@@ -29,7 +32,7 @@ const PARTS: readonly (readonly [label: string, read: (machine: Values) => strin
   ["", marketOf],
   ["", (machine) => (isCombined(machine) ? "master and agent" : "master only")],
   // a master stays where its network interface is
-  ["subnet ", (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id"))],
+  ["subnet ", (machine) => (isMaster(namesOf(machine)) ? "" : argumentOf(machine, "subnet_id"))],
 ];
 
 function argumentOf(machine: Values, name: string): string {
@@ -82,7 +85,7 @@ function outdated({ address, change: { before, after } }: ResourceChange): Outda
   if (differences.length === 0) return [];
   const hasOldType = before.instance_type !== after.instance_type;
   const roles = isCombined(before) !== isCombined(after) && { hasOldRoles: true };
-  return [{ address, name: nameOf(before), differences, hasOldType, ...roles }];
+  return [{ address, ...namesOf(before), differences, hasOldType, ...roles }];
 }
 
 /** A machine that a plan changes, and how, as in "resize NAME". */
@@ -95,7 +98,7 @@ export function changedMachines({ resource_changes: changes = [] }: Plan): Chang
   return changes.flatMap(({ address, change: { actions, before, after } }) => {
     const verb = VERBS[actions.join()];
     if (!address.includes("aws_instance.") || verb === undefined) return [];
-    return [{ address, name: nameOf(after ?? before ?? {}), verb }];
+    return [{ address, ...namesOf(after ?? before ?? {}), verb }];
   });
 }
 
@@ -107,8 +110,9 @@ const VERBS: Readonly<Record<string, string>> = {
   "create,delete": "replace",
 };
 
-function nameOf(machine: Values): string {
-  return String(tagOf(machine, "Name"));
+function namesOf(machine: Values): Pick<NamedMachine, "name" | "tag"> {
+  const tag = String(tagOf(machine, "Name"));
+  return { name: nameInTag(tagOf(machine, CLUSTER_TAG), tag), tag };
 }
 
 /** Agents before masters, each kind by its numbers: agents show first whether new machines work. */
@@ -121,7 +125,7 @@ function inOrder(one: OutdatedMachine, other: OutdatedMachine): number {
 
 /** Whether a machine is a master, by the name that the library gives it. */
 export function isMaster({ name }: Pick<OutdatedMachine, "name">): boolean {
-  return /-master-\d+$/.test(name);
+  return /^master-\d+$/.test(name);
 }
 
 /**

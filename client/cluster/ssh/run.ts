@@ -4,6 +4,7 @@ import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import { COMMAND } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
+import { machineName } from "../machine-names";
 import { BlankMaster, NotDeployed } from "../not-deployed";
 import { explainedRefusal, refusalIn } from "./changed-host-key";
 import { RAN_NOTHING, runSession, runSessionSync, type Session, type SessionOptions } from "./session";
@@ -112,7 +113,7 @@ export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
   for (const master of cluster.masters) {
     const run = runOn(cluster, master, command);
     if (run.status === 0) return run;
-    errors.push(`${master}: ${run.stderr}`);
+    errors.push(`${machineName(cluster, master)}: ${run.stderr}`);
     if (run.status === SSH_COULD_NOT_CONNECT) continue;
     if (!/command not found|No such file/.test(run.stderr)) break;
     throw missingProgram(cluster, master, `no master could be queried: ${errors.join("; ")}`);
@@ -159,7 +160,7 @@ export function firstToAnswer(cluster: DeployedCluster, hosts: readonly string[]
   for (const host of hosts) {
     const { status, stderr } = runOn(cluster, host, "true");
     if (status === 0) return host;
-    errors.push(`${host}: ${stderr}`);
+    errors.push(`${machineName(cluster, host)}: ${stderr}`);
   }
   throw new Error(`no machine could be reached: ${errors.join("; ")}`);
 }
@@ -177,7 +178,7 @@ export function runScript(
 ): string {
   const { status, stdout, stderr } = runOn(cluster, host, scriptCommand(args), fs.readFileSync(file));
   if (status === 0) return stdout;
-  throw new Error(`could not run a script on ${host}: ${stderr}`);
+  throw new Error(`could not run a script on ${machineName(cluster, host)}: ${stderr}`);
 }
 
 /** A sh command that runs the script on its standard input, with these arguments. */

@@ -1,6 +1,6 @@
 /** Finds lost volumes and full disks. A replica may look healthy with either, but `status` and `deploy` must fail. */
 import type { DeployedCluster } from "../deployed-cluster";
-import { hostsByAddress, shownNames } from "../nodes";
+import { hostsByAddress, machineName } from "../machine-names";
 import { hasCompleted, isStopped, type ReplicaStatus } from "../replicas";
 import { onEach, type RemoteRun } from "../ssh/run";
 import { ASKED_AGENTS, FULL, percentUsed, readState, VOLUMES } from "./volume-states";
@@ -48,7 +48,7 @@ export async function storageFaults(
   const names = [
     ...new Set([...unused, ...active.flatMap(({ volumes = [] }) => volumes.map(({ name }) => name))]),
   ];
-  const [byAddress, shown] = [hostsByAddress(cluster), shownNames(cluster)];
+  const byAddress = hostsByAddress(cluster);
   const hostsOf = ({ mesos }: ReplicaStatus) =>
     mesos.flatMap(({ agent, reachable }) => (reachable !== false && byAddress.get(agent)) || []);
   const hosts = new Set([
@@ -66,7 +66,7 @@ export async function storageFaults(
       const name = folder.replace(/.*\//, "");
       const [owner, users] =
         folder === CONTAINERS
-          ? [shown.get(host), running.filter((one) => hostsOf(one).includes(host))]
+          ? [machineName(cluster, host), running.filter((one) => hostsOf(one).includes(host))]
           : [`the volume ${name}`, usersOf(name, running)];
       return users.length === 0 ? [] : faultOf(users, `the disk of ${owner} is full`);
     });

@@ -111,7 +111,7 @@ export function volumeRemarks(volumes: readonly SeenVolume[]): string[] {
 }
 
 function problemOf(volume: SeenVolume): string | undefined {
-  const { name, agent, host, folder, machine, disk, seen } = volume;
+  const { name, agent, folder, machine, disk, seen } = volume;
   const recover = `npx ${COMMAND} recover`;
   const onOwnHost: Readonly<Record<string, string>> = {
     "no-answer": `${agent} has volumes and does not answer; start it. If it is reinstalled, or you have replaced it in the program, run: ${recover}`,
@@ -125,7 +125,7 @@ function problemOf(volume: SeenVolume): string | undefined {
     "no-disk": `the disk of ${name} is not mounted; run npx cdktf-mesos deploy, or if it is gone: npx ${COMMAND} restore ${name} SNAPSHOT`,
     "no-data":
       `${name} has lost its data. If renew or replace was interrupted, run it again; otherwise: npx ${COMMAND} restore ${name}\n` +
-      `  for an empty volume: npx ${COMMAND} ssh ${host} 'sudo mkdir -p -m 700 ${folder} && sudo rm -f ${folder}/filled'`,
+      `  for an empty volume: npx ${COMMAND} ssh ${agent} 'sudo mkdir -p -m 700 ${folder} && sudo rm -f ${folder}/filled'`,
   };
   // the remarks on machines cover the disk of a folder
   if (percent(seen) < FULL || disk === undefined) return problems[seen.state];

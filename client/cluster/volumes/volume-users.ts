@@ -83,6 +83,7 @@ async function start(cluster: DeployedCluster, service: string): Promise<void> {
   const isNew = ({ code }: LauncherError) => code === "not-installed" || code === "no-launcher";
   settled(
     answers.map((one) => (one.error && isNew(one.error) ? { host: one.host, result: undefined } : one)),
+    mastersOf(cluster).nameOf,
   );
   progress(
     answers.some(({ result }) => result?.staysStopped)

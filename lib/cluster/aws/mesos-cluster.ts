@@ -441,6 +441,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
       volumeAgents: this.#volumes.agents,
       machines: {
         agents: this.agents,
+        nameInGroup: (index) => {
+          const { cloudAgents, members } = this._nodes;
+          return cloudAgents[index]?.group && `agent-${members[index]?.key.toLowerCase()}`;
+        },
         addresses: () => [...this.masterAddresses, ...this.agentAddresses],
         outdated: this.outdatedMachines,
         rebootHours,

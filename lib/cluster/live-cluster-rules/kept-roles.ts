@@ -60,7 +60,7 @@ export function holdAgentPlace(
  */
 export function keepMachineRoles(
   cluster: Construct,
-  { instance, name }: Machine,
+  { instance, declared }: Machine,
   runsTasks: boolean,
   masterCount: number,
 ): void {
@@ -71,7 +71,7 @@ export function keepMachineRoles(
       ? "Or replace the master, which stops all services meanwhile:\n  npx cdktf-mesos renew --accept"
       : "For other roles, create a second cluster.";
   const errorMessage =
-    `${cluster.node.path}: 'mastersRunTasks' is ${runsTasks}, but ${name} runs ${runsTasks ? "no " : ""}tasks, and a live machine ` +
+    `${cluster.node.path}: 'mastersRunTasks' is ${runsTasks}, but ${declared.part} runs ${runsTasks ? "no " : ""}tasks, and a live machine ` +
     `keeps its roles. Set it to ${!runsTasks}. ${change}`;
   ignoreChanges(instance, tag);
   addCheck(instance, "postcondition", `can(self.${tag}) == ${runsTasks}`, errorMessage);

@@ -23,7 +23,9 @@ export function keepSubnets(scope: Construct, network: INetwork, machines: reado
       { name: "tag:Name", values: network._formerSubnets },
     ],
   });
-  const places = machines.map(({ name, address }) => `{name = "${name}", subnet = ${address}.subnet_id}`);
+  const places = machines.map(
+    ({ declared, address }) => `{name = "${declared.part}", subnet = ${address}.subnet_id}`,
+  );
   const isLeft = `contains(data.aws_subnets.${former.friendlyUniqueId}.ids, machine.subnet)`;
   const left = new TerraformLocal(
     check,

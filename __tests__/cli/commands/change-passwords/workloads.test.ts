@@ -40,7 +40,7 @@ describe("the services and jobs that change-passwords stops", () => {
 
   it("are refused if a master lacks one, or has no launcher, as after a failed add-masters", async () => {
     await expect(ask({ m1: ALL, m2: ["web"], m3: undefined })).rejects.toThrow(
-      /^nothing was changed.*\n {2}m2: backup\n {2}m3: web, backup\nIf add-masters has failed/,
+      /^nothing was changed.*\n {2}master-2: backup\n {2}master-3: web, backup\nIf add-masters has failed/,
     );
   });
 

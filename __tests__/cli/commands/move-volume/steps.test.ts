@@ -39,7 +39,7 @@ async function play(way: Move["way"], failing = "", options: MoveOptions = {}) {
     host: "old",
     disk: way === "copy" ? undefined : { address: "disk" },
   };
-  const cluster = { agents: ["old", "new"], volumes: [from] };
+  const cluster = { masters: [], agents: ["old", "new"], volumes: [from] };
   const steps = {
     cluster,
     home: {},
@@ -137,7 +137,7 @@ describe("move-volume", () => {
   });
 
   it("lets only a folder start empty, and only if its agent does not answer", async () => {
-    const refused = { ...UNMOVED, error: expect.stringContaining("old does not answer") };
+    const refused = { ...UNMOVED, error: expect.stringContaining("agent-1 does not answer") };
 
     expect(await play("copy", "login", { startEmpty: true })).toMatchObject({ ...MOVED, newData: "none" });
     expect(await play("copy", "", { startEmpty: true })).toMatchObject(MOVED);

@@ -27,7 +27,7 @@ beforeEach(() => {
   sandbox.write("live/data/.row", "1");
   mkdirSync(sandbox.path("unused/data"), { recursive: true });
   const volumes = ["new", "unused", "live"].map((name) => ({ name, host: "a", folder: sandbox.path(name) }));
-  cluster = { masters: ["m"], volumes } as never;
+  cluster = { masters: ["m"], agents: [], volumes } as never;
   jest.mocked(onHost).mockImplementation(async (_, host, line) => {
     const [real, moved] = ["/var/lib/cdktf-mesos", sandbox.path("state")];
     sandbox.write("line", line.replaceAll(real, moved));

@@ -215,8 +215,12 @@ test("a volume on a living host, a node that the state lacks, and a silent or fo
   expect(() => decide(undefined, PAIR, [A], MISSING)).toThrow(
     `does not know these nodes of the cluster: ${B}`,
   );
-  expect(() => requireUsable([{ host: A, kind: "unreachable", detail: "timeout" }])).toThrow("cannot log in");
-  expect(() => requireUsable([{ host: A, kind: "foreign", detail: "shop" }])).toThrow("the cluster shop");
+  expect(() =>
+    requireUsable({ masters: [A], agents: [A] }, [{ host: A, kind: "unreachable", detail: "timeout" }]),
+  ).toThrow(`cannot log in to master-1 (${A})`);
+  expect(() =>
+    requireUsable({ masters: [A], agents: [A] }, [{ host: A, kind: "foreign", detail: "shop" }]),
+  ).toThrow("the cluster shop");
 });
 
 test("an old host that still answers must be named", () => {

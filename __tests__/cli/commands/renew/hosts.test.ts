@@ -87,7 +87,7 @@ describe("the outdated hosts", () => {
     hostsHave(() => "", 255);
 
     await expect(outdatedHosts(template, CLUSTER)).rejects.toThrow(
-      `the settings of ${AGENT} cannot be read: no route`,
+      "the settings of agent-1 cannot be read: no route",
     );
   });
 

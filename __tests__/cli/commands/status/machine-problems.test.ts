@@ -66,8 +66,8 @@ describe("the remarks of status on machines", () => {
   });
 
   it("name an agent that the leader's launcher finds behind", async () => {
-    expect(await remarks({ m2: { behind: [{ address: "10.0.1.7", unit: "mesos-network" }] } })).toEqual([
-      expect.stringMatching(/^the agent 10.0.1.7 does not follow changes, .* -u mesos-network$/),
+    expect(await remarks({ m2: { behind: [{ address: "a1", unit: "mesos-network" }] } })).toEqual([
+      expect.stringMatching(/^agent-1 does not follow changes, .* -u mesos-network$/),
     ]);
   });
 

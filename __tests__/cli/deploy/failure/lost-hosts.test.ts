@@ -36,5 +36,5 @@ test("a volume that its agent reports as lost adds recover to the next commands"
 });
 
 test("a blank host is the only cause", async () => {
-  expect((await errorIf("")).message).toMatch(/missing on 192\.0\.2\.1\n[^]* recover$/);
+  expect((await errorIf("")).message).toMatch(/missing on master-1\n[^]* recover$/);
 });

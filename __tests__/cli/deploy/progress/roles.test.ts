@@ -1,3 +1,4 @@
+import { TerraformVariable } from "cdktf";
 import { HostCluster } from "../../../../lib";
 import { Roles } from "../../../../cli/deploy/progress/roles";
 import { allResourcesOf, type Template } from "../../../../client/stacks/template";
@@ -45,7 +46,7 @@ describe("the roles of resources", () => {
     });
   });
 
-  it("name hosts of your own by their name or address", () => {
+  it("name hosts of your own as ssh does", () => {
     const stack = testStack();
     const cluster = new HostCluster(stack, "Hosts", {
       clusterName: "hosts",
@@ -58,7 +59,7 @@ describe("the roles of resources", () => {
 
     const steps = stepsIn(synthesized(stack));
 
-    expect(Object.keys(steps).sort()).toEqual(["192.0.2.2", "attic", "cluster", "master-1"]);
+    expect(Object.keys(steps).sort()).toEqual(["agent-1", "attic", "cluster", "master-1"]);
     const host = [
       "setting up the host",
       "setting up the firewall",
@@ -77,6 +78,22 @@ describe("the roles of resources", () => {
         "setting up volumes",
       ].sort(),
     );
+  });
+
+  it("give a master its own name, and number only the agents that are no masters", () => {
+    const stack = testStack();
+    const server = { host: "192.0.2.1", name: "attic" };
+    new HostCluster(stack, "Hosts", {
+      clusterName: "hosts",
+      ssh: { privateKeyFile: "/keys/demo" },
+      router: { cidrs: [] },
+      masters: [server],
+      agents: [server, { host: new TerraformVariable(stack, "host", {}).stringValue }],
+    });
+    const template = synthesized(stack);
+
+    expect(Object.keys(stepsIn(template)).sort()).toEqual(["agent-1", "attic", "cluster"]);
+    expect(new Roles(template).withNames("no room on 10.47.255.240")).toBe("no room on attic");
   });
 
   it("name a machine that is no longer declared by its tags", () => {

@@ -184,6 +184,13 @@ describe("on hosts of your own", () => {
     ]);
   });
 
+  test("people read the own name of a host, and JSON has it beside the number", () => {
+    const plan = planOf(undefined, onHosts({ agents: [{ name: "nas", host: "192.0.2.11" }] }));
+
+    expect(textOf(plan)).toMatch(/set up +nas +192\.0\.2\.11/);
+    expect(summaryOf(plan).machines.at(-1)).toMatchObject({ name: "agent-1", ownName: "nas" });
+  });
+
   test("it warns if the masters lose their majority", () => {
     const plan = planOf(onHosts({ masters: hosts(1, 2, 3) }), onHosts({ masters: hosts(1, 4, 5) }));
     expect(itemsOf(plan, "machines")[0]).toBe("replace master-2: 192.0.2.2 is cleaned, 192.0.2.4 is set up");
@@ -198,8 +205,8 @@ describe("on hosts of your own", () => {
         new MesosTask(cluster, "Db", { cluster, taskName: "db", image: "postgres:17", volumes });
       });
     expect(itemsOf(planOf(withVolumes(), undefined), "data").slice(0, 2)).toEqual([
-      "delete cache: folder on 192.0.2.11",
-      "keep data: folder on 192.0.2.11; stays in /var/lib/cdktf-mesos-volumes/own/data",
+      "delete cache: folder on agent-1",
+      "keep data: folder on agent-1; stays in /var/lib/cdktf-mesos-volumes/own/data",
     ]);
     const again = planOf(withVolumes(), withVolumes("2"));
     expect(itemsOf(again, "services")).toEqual([

@@ -5,7 +5,7 @@ import { holdReboots, rebootRemarks } from "../../../../client/cluster/machines/
 jest.mock("../../../../client/cluster/ssh/run");
 jest.mock("node:timers/promises");
 
-const OFF = { masters: ["first", "second"] } as unknown as DeployedCluster;
+const OFF = { masters: ["first", "second"], agents: [] } as unknown as DeployedCluster;
 const ON = { ...OFF, rebootHours: "02:00-05:00" };
 
 function answer(status: number, stdout = ""): void {

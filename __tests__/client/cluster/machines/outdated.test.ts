@@ -36,7 +36,7 @@ describe("machines that are out of date", () => {
     const disk = (volume_size: number) => ({ root_block_device: [{ volume_size }] });
 
     expect(outdatedMachines(plan({ "agent-1": disk(50), "agent-2": disk(100) }))).toMatchObject([
-      { name: "shop-agent-1", differences: ["root disk 50 GiB, now 80 GiB"] },
+      { name: "agent-1", differences: ["root disk 50 GiB, now 80 GiB"] },
     ]);
   });
 
@@ -49,7 +49,7 @@ describe("machines that are out of date", () => {
       plan({ "agent-1": gzipped(SCRIPT, 0), "agent-2": gzipped(`${SCRIPT}!`, 9) }),
     );
 
-    expect(names(found)).toEqual(["shop-agent-2"]);
+    expect(names(found)).toEqual(["agent-2"]);
   });
 
   it("differ in type, image or user-data, and are listed in the order in which they are replaced", () => {
@@ -63,9 +63,9 @@ describe("machines that are out of date", () => {
     );
 
     expect(found.map(({ name, differences }) => [name, differences])).toEqual([
-      ["shop-agent-9", ["type t3.large, now m7i.large", "image ami-1, now ami-2"]],
-      ["shop-agent-10", ["older scripts or settings for the boot"]],
-      ["shop-master-2", ["image ami-1, now ami-2"]],
+      ["agent-9", ["type t3.large, now m7i.large", "image ami-1, now ami-2"]],
+      ["agent-10", ["older scripts or settings for the boot"]],
+      ["master-2", ["image ami-1, now ami-2"]],
     ]);
   });
 
@@ -88,7 +88,7 @@ describe("machines that are out of date", () => {
   it("are replaced one at a time", () => {
     const found = outdatedMachines(plan({ "agent-1": { ami: "ami-1" }, "agent-2": { ami: "ami-1" } }));
 
-    expect(names(nextMachines(found))).toEqual(["shop-agent-1"]);
+    expect(names(nextMachines(found))).toEqual(["agent-1"]);
   });
 
   it("begin with the first of each kind whose type has changed, as Terraform refuses every plan without them", () => {
@@ -103,8 +103,8 @@ describe("machines that are out of date", () => {
       }),
     );
 
-    expect(names(nextMachines(found))).toEqual(["shop-agent-1", "shop-master-1"]);
-    expect(names(nextMachines(found.filter(({ name }) => !name.endsWith("-1"))))).toEqual(["shop-agent-2"]);
+    expect(names(nextMachines(found))).toEqual(["agent-1", "master-1"]);
+    expect(names(nextMachines(found.filter(({ name }) => !name.endsWith("-1"))))).toEqual(["agent-2"]);
   });
 });
 
