@@ -69,7 +69,7 @@ async function review(steps: Steps): Promise<void> {
 }
 
 async function grow(steps: Steps, growth: Growth): Promise<void> {
-  progress("step 1 of 5: setting up the new machines");
+  progress("phase 1 of 5: setting up the new machines");
   await steps.apply(await steps.plan(growth.machines));
   const whole = await steps.plan();
   const cluster = await steps.clusterAfter(whole);
@@ -87,14 +87,14 @@ async function grow(steps: Steps, growth: Growth): Promise<void> {
   progress(`step 3 of 5: ${machineName(cluster, third)} joins`);
   await steps.apply(await steps.plan([growth.second, growth.third]));
 
-  progress("step 4 of 5: giving the earlier machines the addresses of all masters");
+  progress("phase 4 of 5: giving the earlier machines the addresses of all masters");
   for (const host of earlierNodes(steps.cluster)) {
     steps.signal.throwIfAborted();
     progress(`  ${machineName(steps.cluster, host)}`);
     await run(steps.cluster, host, "follow", String(mastersRunTasks(cluster)), ...addresses);
   }
 
-  progress("step 5 of 5: giving the new masters the services, images and certificates");
+  progress("phase 5 of 5: giving the new masters the services, images and certificates");
   await steps.apply(await steps.plan([growth.record], [growth.record]));
   const rest = await steps.plan();
   refuseRemovedMachines(rest.plan);
