@@ -79,12 +79,12 @@ async function grow(steps: Steps, growth: Growth): Promise<void> {
   const addresses = await known(second);
   await holdReboots(steps.cluster, progress);
 
-  progress(`step 2 of 5: ${machineName(cluster, second)} joins`);
+  progress(`phase 2 of 5: ${machineName(cluster, second)} joins`);
   if (needsPairing(whole.plan ?? {}, growth, (await known(first)).length))
     await pair(steps, cluster, growth, addresses);
   await run(cluster, second, "step-down");
 
-  progress(`step 3 of 5: ${machineName(cluster, third)} joins`);
+  progress(`phase 3 of 5: ${machineName(cluster, third)} joins`);
   await steps.apply(await steps.plan([growth.second, growth.third]));
 
   progress("phase 4 of 5: giving the earlier machines the addresses of all masters");
