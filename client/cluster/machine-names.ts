@@ -1,12 +1,14 @@
 /** The one name of each machine: all output uses it, and `ssh NAME` takes it. */
 import type { ClusterOutput, MachineOutput } from "../../lib/contracts/output-format";
-import type { DeployedCluster } from "./deployed-cluster";
 
-/** The part of a cluster from which the names of its machines follow. */
-export type ClusterMachines = Pick<
-  DeployedCluster,
-  "masters" | "agents" | "nodeAddresses" | "ownLogins" | "names"
->;
+/** The part of a `DeployedCluster` from which the names of its machines follow. */
+export interface ClusterMachines {
+  readonly masters: readonly string[];
+  readonly agents: readonly string[];
+  readonly nodeAddresses?: readonly string[];
+  readonly ownLogins?: ReadonlyMap<string, MachineOutput>;
+  readonly names?: ReadonlyMap<string, string>;
+}
 
 /** A table of a thousand agents looks up a name for each row. */
 const cache = new WeakMap<ClusterMachines, ReadonlyMap<string, string>>();
@@ -30,7 +32,10 @@ export function withMachineNames(cluster: ClusterMachines, text: string): string
 }
 
 /** A cluster with only some of its masters, which keep their names. */
-export function withMasters(cluster: DeployedCluster, masters: readonly string[]): DeployedCluster {
+export function withMasters<Cluster extends ClusterMachines>(
+  cluster: Cluster,
+  masters: readonly string[],
+): Cluster {
   return { ...cluster, masters, names: namesOf(cluster) };
 }
 
